@@ -8,6 +8,7 @@
 #include "protocols/cache/words.h"
 #include "protocols/parts/backing/spec_backing.h"
 #include "sim/run/options.h"
+#include "sim/run/progress/timing.h"
 #include "sim/run/standard_checks.h"
 
 namespace seedbed::cache {
@@ -126,11 +127,22 @@ std::vector<ProbeSpec> probes() {
           {"cache.buffer_full", "a shard refused a write because its buffer was full"}};
 }
 
+// A client waits for five timeouts, in which its server makes several calls to the store.
+std::optional<Objection> unmet_timing(const Setup& setup) {
+  const auto& options = setup.options_as<wire::Options>();
+  return first_unfit_timeout(setup, {{.option = "timeout_ms",
+                                      .value_ms = options.timeout_ms(),
+                                      .round_trips = 3,
+                                      .syncs = 2,
+                                      .expiries = 5}});
+}
+
 }  // namespace
 
 ProtocolSpec spec() {
   ProtocolSpec spec{.name = "cache", .summary = "sharded cache with leases, in front of any store"};
   spec.ends_by_progress = true;
+  spec.unmet_timing = unmet_timing;
   declare_options<wire::Options, option_specs>(spec);
   spec.objects_to = [](const Setup& setup) { return backing::objection_to_store(setup, "cache"); };
   spec.workloads = {"key_value", "lookup"};

@@ -258,12 +258,18 @@ std::vector<ProbeSpec> probes() {
   };
 }
 
+std::vector<ContinuationSpec> continuations() {
+  return {
+      {"Finishes", "the timer that asks other partitions for missing batches and reads", "Ask"}};
+}
+
 }  // namespace
 
 ProtocolSpec spec() {
   ProtocolSpec spec{.name = "calvin",
                     .summary = "deterministic transactions, ordered before they run"};
   spec.ends_by_progress = true;
+  spec.continuations = continuations();
   spec.unmet_timing = unmet_timing;
   declare_options<wire::Options, option_specs>(spec);
   spec.workloads = {"bank",        "books",     "foreign_keys", "orders",

@@ -114,9 +114,8 @@ Result<wire::Deliver::Response> Bus::hand_over(const LetterView& letter) {
   const std::optional<NewsView> news = news_in(letter.event.body);
   if (news) to_wire(*news, request.mutable_event());
   request.set_by_hand(options_.rules.is_fixed(letter.state, operated_));
-  const NodeId listener = options_.listeners.at(std::string(letter.to));
-  return round_trips_[listener].call<wire::Deliver>(env_, listener, std::move(request),
-                                                    {.least = services::kAnswerTime});
+  return env_.call_adaptive<wire::Deliver>(options_.listeners.at(std::string(letter.to)),
+                                           std::move(request), {.least = services::kAnswerTime});
 }
 
 }  // namespace seedbed::choreography

@@ -16,7 +16,6 @@
 #include "protocols/choreography/choreography.pb.h"
 #include "protocols/choreography/core/packed_letters.h"
 #include "protocols/choreography/rules.h"
-#include "protocols/parts/calls/round_trip.h"
 #include "protocols/parts/services/machine.h"
 #include "protocols/parts/shop/definition.h"
 #include "sim/world/process.h"
@@ -54,7 +53,6 @@ class Bus final : public Process {
   Env& env_;
   BusOptions options_;
   machine::DurableMachine<PackedLetters> machine_;
-  std::map<NodeId, calls::RoundTrip> round_trips_;  // by listener
   bool operated_ = false;  // an operator has redelivered dead letters in this incarnation
 };
 

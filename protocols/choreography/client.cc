@@ -30,7 +30,7 @@ Response ShopClient::attempt(const Operation& what, uint64_t operation) {
   calls::Retries retries(env_, services::retry_policy(kClientJitter, kAnswerTime),
                          begun + options_.timeout);
   for (; retries.next(); retries.back_off()) {
-    const calls::Patience patience{.least = kAnswerTime, .deadline = begun + options_.timeout};
+    const AdaptiveTimeout patience = retries.adaptive_timeout();
     const bool cancels = what.function == kOrderInHaste && news.what == What::kPlaced &&
                          env_.now() >= begun + kHaste;
     if (told && cancels) {
@@ -38,9 +38,8 @@ Response ShopClient::attempt(const Operation& what, uint64_t operation) {
       news.why = "cancelled";
       told = false;
     }
-    if (!told) told = to_bus_.call<wire::Publish>(env_, options_.bus, publish(news), patience).ok();
-    if (env_.now() >= patience.deadline) break;
-    const auto answer = to_monitor_.call<wire::Ask>(env_, options_.monitor, question, patience);
+    if (!told) told = env_.call_adaptive<wire::Publish>(options_.bus, publish(news), patience).ok();
+    const auto answer = env_.call_adaptive<wire::Ask>(options_.monitor, question, patience);
     const wire::Fate fate = answer ? answer->fate() : wire::FATE_OPEN;
     if (fate == wire::FATE_COMPLETES) return Response::found(std::string(kShipped));
     if (fate == wire::FATE_TURNED) return Response::found(answer->why());

@@ -2,7 +2,6 @@
 // outcome.
 #pragma once
 
-#include "protocols/parts/calls/round_trip.h"
 #include "sim/workload/client.h"
 #include "sim/world/env.h"
 
@@ -24,8 +23,6 @@ class ShopClient final : public Client {
  private:
   Env& env_;
   ShopOptions options_;
-  calls::RoundTrip to_bus_;
-  calls::RoundTrip to_monitor_;
 };
 
 }  // namespace seedbed::choreography

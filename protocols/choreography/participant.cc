@@ -156,8 +156,7 @@ Answer Participant::commit(const Request& request, const std::string& why, uint6
 
 void Participant::ask_outside(uint64_t post) {
   machine_.await();
-  const services::Outside outside{
-      .who = options_.outside, .rules = service_rules_, .round_trip = &to_provider_};
+  const services::Outside outside{.who = options_.outside, .rules = service_rules_};
   const auto answer = services::ask_outside(env_, outside, machine_.state(), post);
   if (!answer) return;
   const uint64_t number = begin_transaction();
@@ -185,7 +184,8 @@ void Participant::write(Transaction transaction, const std::optional<News>& news
   if (!tells) {
     env_.spawn("tell at once", [this, news = *news] {
       machine_.await();
-      (void)env_.call<wire::Publish>(options_.bus, publish(news), services::kAnswerTime);
+      (void)env_.call_adaptive<wire::Publish>(options_.bus, publish(news),
+                                              {.least = services::kAnswerTime});
     });
   }
   if (news->what == What::kDone && news->step == options_.expires) expire_later(*news);
@@ -250,8 +250,9 @@ void Participant::keep_telling() {
     }
     if (service_rules_.publishes_only_durable()) machine_.await();
     services::Pauses pauses(env_, kJitter);
-    const calls::Patience patience{.least = services::kAnswerTime};
-    while (!to_bus_.call<wire::Publish>(env_, options_.bus, request, patience)) pauses.wait();
+    while (
+        !env_.call_adaptive<wire::Publish>(options_.bus, request, {.least = services::kAnswerTime}))
+      pauses.wait();
     Transaction transaction;
     transaction.published = to;
     (void)machine_.change(services::kTransaction, encode(transaction));

@@ -18,7 +18,6 @@
 #include "protocols/choreography/choreography.pb.h"
 #include "protocols/choreography/core/reactions.h"
 #include "protocols/choreography/rules.h"
-#include "protocols/parts/calls/round_trip.h"
 #include "protocols/parts/services/desk.h"
 #include "protocols/parts/services/machine.h"
 #include "protocols/parts/services/packed_store.h"
@@ -90,8 +89,6 @@ class Participant final : public Process {
   services::Rules service_rules_;
   machine::DurableMachine<services::PackedStore> machine_;
   services::Sequence sequence_;
-  calls::RoundTrip to_bus_;
-  calls::RoundTrip to_provider_;
   Signal committed_;                    // a transaction has committed or aborted
   Signal freed_;                        // rows have changed, so waiting steps may retry
   HashMap<std::string, bool> failing_;  // whether it fails on each event, in this incarnation

@@ -24,6 +24,7 @@
 #include "sim/check/payload.h"
 #include "sim/run/components/numbered_roles.h"
 #include "sim/run/options.h"
+#include "sim/run/progress/timing.h"
 #include "sim/run/recovery_check.h"
 #include "sim/run/standard_checks.h"
 
@@ -245,12 +246,30 @@ std::vector<ProbeSpec> probes() {
   return probes;
 }
 
+// An attempt publishes the order and asks for its outcome. Only expiry ends an abandoned one.
+std::optional<seedbed::Objection> unmet_timing(const Setup& setup) {
+  const auto& options = setup.options_as<wire::Options>();
+  return first_unfit_timeout(
+      setup, {{.option = "request_timeout_ms",
+               .value_ms = options.request_timeout_ms(),
+               .round_trips = 4,
+               .syncs = 2},
+              {.option = "expires_ms", .value_ms = options.expires_ms(), .expiries = 1}});
+}
+
+std::vector<ContinuationSpec> continuations() {
+  return {{"AllEnd", "a service's outbox, or its expiry timer (options.expires_ms)", "Publish"},
+          {"AllEnd", "the redelivery by the bus, also after recovery", "Deliver"}};
+}
+
 }  // namespace
 
 ProtocolSpec spec() {
   ProtocolSpec spec{.name = "choreography",
                     .summary = "orders across four services, driven by events"};
   spec.ends_by_progress = true;
+  spec.continuations = continuations();
+  spec.unmet_timing = unmet_timing;
   declare_options<wire::Options, option_specs>(spec);
   spec.workloads = {"purchases"};
   spec.survives = saga::survives;

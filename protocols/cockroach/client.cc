@@ -91,7 +91,8 @@ class GatewayTransaction final : public ranges::ScanningTransaction {
         roll_back(env_, request.txn());
         break;
       }
-      auto answer = env_.call<wire::Statement>(gateway, request, kGatewayTimeout);
+      auto answer =
+          env_.call_adaptive<wire::Statement>(gateway, request, {.least = kGatewayTimeout});
       if (answer && answer->outcome() == wire::Statement::RESTART) restarted_ = next_;
       if (answer && answer->outcome() != wire::Statement::RUNNING) return *std::move(answer);
       silent = answer ? 0 : silent + 1;
@@ -109,7 +110,10 @@ class GatewayTransaction final : public ranges::ScanningTransaction {
 class GatewayClient final : public Client {
  public:
   GatewayClient(Env& env, const ClientOptions& options, bool follower_reads)
-      : env_(env), marks_(options.idempotency_keys), gateways_(options.gateways) {
+      : env_(env),
+        marks_(options.idempotency_keys),
+        timeout_(options.timeout),
+        gateways_(options.gateways) {
     request_.set_follower_read(follower_reads);
   }
 
@@ -120,7 +124,8 @@ class GatewayClient final : public Client {
       return last ? std::make_unique<GatewayTransaction>(env_, *last, deadline, restarted)
                   : nullptr;
     };
-    Response response = ranges::attempt(env_, {.marks = marks_}, what, operation, begin_epoch);
+    Response response =
+        ranges::attempt(env_, {.timeout = timeout_, .marks = marks_}, what, operation, begin_epoch);
     if (restarted) roll_back(env_, restarted->txn());
     return response;
   }
@@ -131,7 +136,8 @@ class GatewayClient final : public Client {
   std::optional<wire::Statement::Request> begin(NodeTime deadline) {
     while (env_.now() < deadline) {
       const NodeId gateway = pick_gateway();
-      const auto answer = env_.call<wire::Begin>(gateway, request_, kGatewayTimeout);
+      const auto answer =
+          env_.call_adaptive<wire::Begin>(gateway, request_, {.least = kGatewayTimeout});
       if (answer) {
         wire::Statement::Request empty;
         *empty.mutable_txn() = answer->txn();
@@ -154,6 +160,7 @@ class GatewayClient final : public Client {
 
   Env& env_;
   bool marks_;
+  Duration timeout_;
   std::vector<NodeId> gateways_;
   wire::Begin::Request request_;
   std::map<NodeId, NodeTime> suspected_until_;

@@ -19,6 +19,7 @@ struct ClientOptions {
   bool idempotency_keys = true;
   // Operations that only read do so in the past, on the nearest replicas.
   bool follower_reads = false;
+  Duration timeout = 1500ms;  // of an attempt, which may run several transactions
 };
 
 std::unique_ptr<Client> make_client(Env& env, const ClientOptions& options);

@@ -20,6 +20,7 @@
 #include "sim/core/hash.h"
 #include "sim/run/components/embedded.h"
 #include "sim/run/options.h"
+#include "sim/run/progress/timing.h"
 #include "sim/run/standard_checks.h"
 
 namespace seedbed::cockroach {
@@ -40,19 +41,21 @@ ranges::LedgerPtr ledger_of(const Setup& setup) { return ranges::ledger_of(setup
 std::unique_ptr<Checker> records_end(const Setup& setup) {
   constexpr Duration kElectionsAndRetries = 2s;
   const Settings settings = settings_of(setup);
-  const Duration bound = kElectionsAndRetries + settings.lease + 2 * settings.max_offset +
-                         settings.txn_liveness_threshold();
+  const Duration bound = kElectionsAndRetries + 4 * settings.extra_time + settings.lease +
+                         2 * settings.max_offset + settings.txn_liveness_threshold();
   RecordBounds bounds{.open = bound};
   // A record must age, and then one round of collection resolves its intents and the next drops it.
   if (options_of(setup).check_cleanup()) {
-    bounds.finalized = bound + 2 * (settings.gc_ttl + kQueueInterval);
+    bounds.finalized = bound + 2 * (settings.gc_ttl + kQueueInterval + settings.extra_time);
   }
   return make_records_end(ledger_of(setup), bounds);
 }
 
 std::unique_ptr<Checker> heartbeats(const Setup& setup) {
   if (!options_of(setup).check_aborts()) return nullptr;
-  return make_heartbeats(ledger_of(setup), settings_of(setup).heartbeat);
+  const Settings settings = settings_of(setup);
+  return make_heartbeats(ledger_of(setup),
+                         {.interval = settings.heartbeat, .extra_time = settings.extra_time});
 }
 
 std::unique_ptr<Checker> aborts_justified(const Setup& setup) {
@@ -166,11 +169,35 @@ void set_words(ProtocolSpec& spec) {
   };
 }
 
+// A lease is renewed through the log, and a transaction expires after five heartbeats.
+std::optional<Objection> unmet_timing(const Setup& setup) {
+  const auto& options = setup.options_as<wire::Options>();
+  return first_unfit_timeout(
+      setup,
+      {{.option = "lease_ms",
+        .value_ms = options.lease_ms(),
+        .round_trips = 4,
+        .syncs = 4,
+        .expiries = 1},
+       {.option = "heartbeat_ms", .value_ms = options.heartbeat_ms(), .round_trips = 1, .syncs = 1},
+       {.option = "statement_timeout_ms",
+        .value_ms = options.statement_timeout_ms(),
+        .round_trips = 6,
+        .syncs = 4},
+       {.option = "idle_timeout_ms",
+        .value_ms = options.idle_timeout_ms(),
+        .round_trips = 2,
+        .expiries = 1}});
+}
+
 }  // namespace
 
 ProtocolSpec spec() {
   ProtocolSpec spec{.name = "cockroach",
                     .summary = "serializable transactions on hybrid logical clocks"};
+  spec.ends_by_progress = true;
+  spec.unmet_timing = unmet_timing;
+  spec.clock_bound_needs_deadlines = true;
   declare_options<wire::Options, option_specs>(spec);
   spec.workloads = {"bank",        "books",     "foreign_keys", "orders",
                     "list_append", "registers", "lookup",       "scans"};
@@ -185,7 +212,8 @@ ProtocolSpec spec() {
   spec.make_client = [](Env& env, const Setup& setup) {
     return make_client(env, {.gateways = setup.servers,
                              .idempotency_keys = options_of(setup).idempotency_keys(),
-                             .follower_reads = options_of(setup).follower_reads()});
+                             .follower_reads = options_of(setup).follower_reads(),
+                             .timeout = ranges::attempt_timeout(setup)});
   };
   spec.checks = checks(spec.workloads);
   spec.guarantees = {

@@ -11,6 +11,8 @@
 #include "protocols/parts/ranges/spec_ranges.h"
 #include "sim/fault/catalogue.h"
 #include "sim/run/defaults.h"
+#include "sim/run/plan/phases.h"
+#include "sim/run/progress/timing.h"
 
 namespace seedbed::cockroach {
 namespace {
@@ -22,11 +24,9 @@ using std::chrono::milliseconds;
 milliseconds clock_spread(const Setup& setup) {
   if (setup.scenario == nullptr) return 0ms;
   const run::Scenario& scenario = *setup.scenario;
-  const run::Limits& limits = scenario.limits();
-  constexpr int64_t kGraceMs = 1000;  // that a run gets beyond its limits
-  const int64_t run_ms = int64_t{VALUE_OR_DEFAULT(scenario.faults(), end_ms)} +
-                         std::max(VALUE_OR_DEFAULT(limits, progress_ms), limits.finish_ms()) +
-                         VALUE_OR_DEFAULT(limits, settle_ms) + kGraceMs;
+  constexpr Duration kGrace = 1s;  // that a run gets beyond its limits
+  const int64_t run_ms =
+      (faults_end(scenario) + finish_bound(scenario) + settle_time(scenario) + kGrace) / 1ms;
   const Duration drift(2 * run_ms * scenario.clocks().max_drift_ppm());  // ms * ppm = ns
   return milliseconds(scenario.clocks().max_offset_ms()) + std::chrono::ceil<milliseconds>(drift);
 }
@@ -154,7 +154,8 @@ Settings settings_of(const Setup& setup) {
           .max_restarts = static_cast<uint32_t>(options.max_restarts()),
           .statement_timeout = milliseconds(options.statement_timeout_ms()),
           .idle_timeout = milliseconds(options.idle_timeout_ms()),
-          .reports_expiry = options.check_aborts()};
+          .reports_expiry = options.check_aborts(),
+          .extra_time = 6 * excess_delay(setup) + 2 * ranges::wait_for_shared_disk(setup)};
 }
 
 // Any servers may share a range. No fault may change a clock's rate: nothing would set it right.

@@ -46,11 +46,11 @@ Response ObjectClient::attempt(const Operation& what, uint64_t operation) {
 Result<wire::Read::Response> ObjectClient::read(NodeId replica, const std::string& key) {
   wire::Read::Request request;
   request.set_key(key);
-  return env_.call<wire::Read>(replica, std::move(request), timeout_);
+  return env_.call_adaptive<wire::Read>(replica, std::move(request), {.least = timeout_});
 }
 
 Response ObjectClient::change(NodeId replica, const wire::Change::Request& request) {
-  const auto answer = env_.call<wire::Change>(replica, request, timeout_);
+  const auto answer = env_.call_adaptive<wire::Change>(replica, request, {.least = timeout_});
   if (!answer) return Response::after(answer.error());
   // A response to another operation counts as a timeout.
   if (answer->operation() != request.operation()) return Response::after(Error::kTimeout);

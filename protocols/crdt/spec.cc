@@ -30,6 +30,7 @@
 #include "sim/run/defaults.h"
 #include "sim/run/options.h"
 #include "sim/run/plan/phases.h"
+#include "sim/run/progress/timing.h"
 #include "sim/run/recovery_check.h"
 #include "sim/run/scenario.pb.h"
 #include "sim/run/script.h"
@@ -152,6 +153,7 @@ std::unique_ptr<Checker> available(const Setup& setup) {
           .request_number = request_number,
           .is_answer =
               [](const TraceEvent& sent) { return payload_as<wire::Change::Response>(sent); },
+          .timeout = Availability().timeout + 20 * excess_delay(setup),
           .needs = is_about<wire::Shown, wire::Change::Request, wire::Change::Response>});
 }
 

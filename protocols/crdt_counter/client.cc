@@ -18,7 +18,7 @@ Response change(Env& env, NodeId replica, const Operation& what, uint64_t operat
   request.set_key(what.key);
   request.set_amount(static_cast<uint64_t>(what.amount));
   request.set_operation(operation);
-  const auto answer = env.call<Rpc>(replica, std::move(request), timeout);
+  const auto answer = env.call_adaptive<Rpc>(replica, std::move(request), {.least = timeout});
   if (!answer) return Response::after(answer.error());
   return answer->operation() == operation ? Response::done() : Response::after(Error::kTimeout);
 }
@@ -26,7 +26,7 @@ Response change(Env& env, NodeId replica, const Operation& what, uint64_t operat
 Response read(Env& env, NodeId replica, const Operation& what, Duration timeout) {
   Read::Request request;
   request.set_key(what.key);
-  const auto answer = env.call<Read>(replica, std::move(request), timeout);
+  const auto answer = env.call_adaptive<Read>(replica, std::move(request), {.least = timeout});
   return answer ? Response::number_is(answer->value()) : Response::after(answer.error());
 }
 
@@ -46,7 +46,7 @@ Response move(Env& env, NodeId replica, const Operation& what, uint64_t operatio
   for (const std::string& account : cover) request.add_cover(account);
   request.set_opening(opening_balance(cover));
   request.set_operation(operation);
-  const auto answer = env.call<Move>(replica, std::move(request), timeout);
+  const auto answer = env.call_adaptive<Move>(replica, std::move(request), {.least = timeout});
   if (!answer) return Response::after(answer.error());
   if (answer->operation() != operation) return Response::after(Error::kTimeout);
   switch (answer->answer()) {
@@ -59,7 +59,7 @@ Response move(Env& env, NodeId replica, const Operation& what, uint64_t operatio
 Response read_all(Env& env, NodeId replica, const Operation& what, Duration timeout) {
   ReadAll::Request request;
   for (const std::string& account : what.accounts) request.add_keys(account);
-  const auto answer = env.call<ReadAll>(replica, std::move(request), timeout);
+  const auto answer = env.call_adaptive<ReadAll>(replica, std::move(request), {.least = timeout});
   if (!answer) return Response::after(answer.error());
   const bool has_all = answer->values_size() == static_cast<int>(what.accounts.size());
   if (!has_all) return Response::after(Error::kTimeout);

@@ -18,7 +18,8 @@ class CounterClient final : public Client {
  public:
   CounterClient(Env& env, std::vector<NodeId> replicas, Duration timeout = 500ms);
 
-  // increment, decrement, read; transfer, withdraw, read_all. Blocks for `timeout` at most.
+  // increment, decrement, read; transfer, withdraw, read_all. Blocks for `timeout` at most,
+  // or longer if the round trip needs that.
   Response attempt(const Operation& what, uint64_t operation) override;
   bool retries_are_safe() const override { return false; }
 

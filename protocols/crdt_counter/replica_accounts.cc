@@ -31,7 +31,7 @@ void Replica::serve_accounts() {
 bool Replica::merge_all_peers() {
   constexpr Duration kPullTimeout = 200ms;
   for (const NodeId peer : others()) {
-    const auto response = env_.call<Pull>(peer, Pull::Request(), kPullTimeout);
+    const auto response = env_.call_adaptive<Pull>(peer, Pull::Request(), {.least = kPullTimeout});
     const bool is_merged = response && take_in(peer, response->news());
     if (!is_merged && options_.rules.read_needs_all_peers()) return false;
   }

@@ -25,6 +25,7 @@
 #include "sim/run/defaults.h"
 #include "sim/run/options.h"
 #include "sim/run/plan/phases.h"
+#include "sim/run/progress/timing.h"
 #include "sim/run/recovery_check.h"
 #include "sim/run/scenario.pb.h"
 #include "sim/run/standard_checks.h"
@@ -199,6 +200,9 @@ bool is_answer(const TraceEvent& event) {
 }
 
 std::unique_ptr<Checker> available(const Setup& setup) {
+  // A replica may ask each of the others for rights before it answers.
+  const Duration borrowing =
+      1ms * setup.options_as<Options>().lend_timeout_ms() * (std::ssize(setup.servers) - 1);
   return std::make_unique<AvailabilityChecker>(
       "Available",
       Availability{
@@ -206,6 +210,7 @@ std::unique_ptr<Checker> available(const Setup& setup) {
           .is_ready = [](const TraceEvent& probe) { return payload_as<StateReport>(probe); },
           .request_number = request_number,
           .is_answer = is_answer,
+          .timeout = std::max(Availability().timeout, 2 * borrowing) + 20 * excess_delay(setup),
           .needs =
               is_about<StateReport, Increment::Request, Increment::Response, Decrement::Request,
                        Decrement::Response, Move::Request, Move::Response>});

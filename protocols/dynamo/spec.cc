@@ -11,8 +11,10 @@
 #include "protocols/dynamo/server.h"
 #include "protocols/dynamo/spec_workloads.h"
 #include "protocols/dynamo/words.h"
+#include "sim/check/replicas/work_meter.h"
 #include "sim/run/defaults.h"
 #include "sim/run/options.h"
+#include "sim/run/progress/timing.h"
 #include "sim/run/recovery_check.h"
 #include "sim/run/scenario.pb.h"
 #include "sim/run/standard_checks.h"
@@ -139,11 +141,13 @@ CheckSpec check_spec(const std::string& name, std::string promise, MakeCheck* ma
           [name, make, only](const Setup& setup) -> std::unique_ptr<Checker> {
             if (only && *only != options_in(setup).conflicts()) return nullptr;
             const run::Clocks& clocks = scenario_in(setup).clocks();
-            return make(name,
-                        {.history = history_of(setup),
-                         .values = values_of(setup),
-                         .max_clock_offset = std::chrono::milliseconds(clocks.max_offset_ms()),
-                         .max_drift_ppm = clocks.max_drift_ppm()});
+            auto checker =
+                make(name, {.history = history_of(setup),
+                            .values = values_of(setup),
+                            .max_clock_offset = std::chrono::milliseconds(clocks.max_offset_ms()),
+                            .max_drift_ppm = clocks.max_drift_ppm()});
+            if (make == make_converged) return metered(std::move(checker), *setup.views);
+            return checker;
           }};
 }
 
@@ -222,12 +226,30 @@ std::vector<ProbeSpec> probes() {
   };
 }
 
+// A replica syncs before it answers. A client waits for several timeouts at a silent server.
+std::optional<Objection> unmet_timing(const Setup& setup) {
+  const auto& options = setup.options_as<wire::Options>();
+  return first_unfit_timeout(setup, {{.option = "timeout_ms",
+                                      .value_ms = options.timeout_ms(),
+                                      .round_trips = 2,
+                                      .syncs = 2,
+                                      .expiries = kClientTimeouts}});
+}
+
+std::vector<ContinuationSpec> continuations() {
+  return {{"Converged",
+           "the timers of handoff and anti-entropy (options.handoff_ms, anti_entropy_ms)", "Store"},
+          {"Converged", "the timer that removes tombstones (options.reap_ms)", "Certify"}};
+}
+
 }  // namespace
 
 ProtocolSpec spec() {
   ProtocolSpec spec{.name = "dynamo",
                     .summary = "leaderless key-value store: sloppy quorums and siblings"};
   spec.ends_by_progress = true;
+  spec.continuations = continuations();
+  spec.unmet_timing = unmet_timing;
   declare_options<wire::Options, option_specs>(spec);
   spec.objects_to = objection_to;
   spec.own_workloads = own_workloads();

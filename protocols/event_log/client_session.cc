@@ -9,9 +9,10 @@
 namespace seedbed::event_log {
 namespace {
 
-constexpr Duration kRequestTimeout = 500ms;
 // A poll gives up on one partition early, to serve its others.
 constexpr Duration kPollFetchTimeout = 50ms;
+
+Duration request_timeout(const Config& config) { return 500ms + config.extra_time; }
 
 Record decode_fetched(const std::string& bytes) {
   std::optional<Record> record = Codec::decode<Record>(bytes);
@@ -81,7 +82,7 @@ std::optional<wire::Produce::Response> Session::produce(Record::Kind kind, const
                                                         uint64_t operation) {
   const wire::Produce::Request request = request_for(kind, what, config_.first_sequence(operation));
   auto response = calls::call_leader<wire::Produce>(env_, leaders_[request.partition()], request,
-                                                    kRequestTimeout);
+                                                    request_timeout(config_));
   if (response && response->out_of_order()) response.reset();
   return response;
 }
@@ -108,7 +109,7 @@ Response Session::write_all(const Operation& what, uint64_t operation) {
     }
   }
   const std::shared_ptr<Pipeline> pipeline = pipeline_;  // a later operation resets the member
-  const auto offsets = pipeline->drain(kRequestTimeout);
+  const auto offsets = pipeline->drain(request_timeout(config_));
   if (!offsets) return Response::info("a record was not acknowledged");
   return Response::found(join_with(*offsets, " "));
 }
@@ -123,7 +124,7 @@ std::optional<wire::Fetch::Response> Session::fetch(Partition partition, EpochEn
   request.set_last_epoch(position.epoch);
   request.set_skip_expired(is_poll && config_.retention > 0);
   return calls::call_leader<wire::Fetch>(env_, leaders_[partition], request,
-                                         is_poll ? kPollFetchTimeout : kRequestTimeout);
+                                         is_poll ? kPollFetchTimeout : request_timeout(config_));
 }
 
 // The replay must reach the high watermark, and not only the barrier: compaction may have replaced
@@ -196,8 +197,8 @@ bool Session::heartbeat(const std::string& group) {
   wire::GroupHeartbeat::Request request;
   request.set_group(group);
   request.set_incarnation(number(env_.incarnation()));
-  const auto response =
-      calls::call_leader<wire::GroupHeartbeat>(env_, controller_, request, kRequestTimeout);
+  const auto response = calls::call_leader<wire::GroupHeartbeat>(env_, controller_, request,
+                                                                 request_timeout(config_));
   if (!response) return false;
   const wire::Group& state = response->group();
   Membership& membership = groups_[group];
@@ -246,7 +247,7 @@ Response Session::commit_positions(const std::string& group) {
     request.set_offsets(static_cast<int>(partition), position);
   }
   const auto response =
-      calls::call_leader<wire::CommitOffsets>(env_, controller_, request, kRequestTimeout);
+      calls::call_leader<wire::CommitOffsets>(env_, controller_, request, request_timeout(config_));
   if (!response) return Response::info("the coordinator did not answer");
   return Response::number_is(response->fenced() ? 0 : request.generation());
 }

@@ -279,7 +279,8 @@ void Replica::follow() {
     broker_.logs.await_stored();
     request.set_offset(log().end());
     request.set_last_epoch(log().last_epoch());
-    const auto response = env_.call<wire::ReplicaFetch>(leader, request, kFetchTimeout);
+    const auto response =
+        env_.call_adaptive<wire::ReplicaFetch>(leader, request, {.least = kFetchTimeout});
     if (!follows()) return;
     if (response && response->served()) {
       copy(*response);

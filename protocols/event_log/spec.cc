@@ -17,6 +17,7 @@
 #include "sim/check/payload.h"
 #include "sim/run/defaults.h"
 #include "sim/run/options.h"
+#include "sim/run/progress/timing.h"
 #include "sim/run/standard_checks.h"
 
 namespace seedbed::event_log {
@@ -69,7 +70,8 @@ Config config_of(const Setup& setup) {
           .max_in_flight = static_cast<size_t>(options.max_in_flight()),
           .retention = static_cast<Offset>(options.retention_records()),
           .visible_losses_only = options.visible_losses_only(),
-          .rules = Rules(find_planted(mutants(), setup.mutant).value_or(Mutant::kNone))};
+          .rules = Rules(find_planted(mutants(), setup.mutant).value_or(Mutant::kNone)),
+          .extra_time = 12 * excess_delay(setup)};
 }
 
 std::optional<Objection> objects_to(const Setup& setup) {
@@ -99,7 +101,7 @@ Tolerance survives(const Setup& setup) {
 std::unique_ptr<Process> make_broker(Env& env, const Setup& setup) {
   Config config = config_of(setup);
   raft::GroupOptions group =
-      raft::group_options(setup, config.controllers(), replicated::kElectionTimeout);
+      raft::group_options(setup, config.controllers(), replicated::election_timeout_for(setup));
   group.snapshot_entries = config.snapshot_entries;
   return std::make_unique<Broker>(env, std::move(config), group);
 }
@@ -138,9 +140,12 @@ std::vector<CheckSpec> checks_of_controllers() {
 
 std::vector<CheckSpec> checks_of_logs() {
   const auto of_ledger = [](std::string_view name, std::string promise) {
-    return CheckSpec{
-        std::string(name), std::move(promise), Evidence::kWorld,
-        [name](const Setup& setup) { return make_audit_check(name, ledger_of(setup)); }};
+    return CheckSpec{std::string(name), std::move(promise), Evidence::kWorld,
+                     [name](const Setup& setup) {
+                       if (name == kReplicasRejoin)
+                         add_meter(name, *ledger_of(setup), *setup.views);
+                       return make_audit_check(name, ledger_of(setup));
+                     }};
   };
   const auto of_groups = [](std::string_view name, std::string promise) {
     const auto make = [name](const Setup& setup) -> std::unique_ptr<Checker> {
@@ -206,12 +211,32 @@ std::optional<bool> leads_partition(const TraceEvent& event) {
   return leading != nullptr && leading->begins() ? std::optional(true) : std::nullopt;
 }
 
+// A broker stays alive, and a follower in sync, only by requests that follow each other in time.
+std::optional<Objection> unmet_timing(const Setup& setup) {
+  const auto& options = setup.options_as<wire::Options>();
+  return first_unfit_timeout(setup, {{.option = "session_timeout_ms",
+                                      .value_ms = options.session_timeout_ms(),
+                                      .round_trips = 4,
+                                      .syncs = 2,
+                                      .expiries = 1},
+                                     {.option = "replica_lag_ms",
+                                      .value_ms = options.replica_lag_ms(),
+                                      .round_trips = 4,
+                                      .syncs = 4,
+                                      .expiries = 1},
+                                     {.option = "group_timeout_ms",
+                                      .value_ms = options.group_timeout_ms(),
+                                      .round_trips = 8,
+                                      .syncs = 4}});
+}
+
 }  // namespace
 
 ProtocolSpec spec() {
   ProtocolSpec spec{.name = "event_log",
                     .summary = "partitioned, replicated logs with consumer groups"};
   spec.ends_by_progress = true;
+  spec.unmet_timing = unmet_timing;
   declare_options<wire::Options, option_specs>(spec);
   spec.objects_to = objects_to;
   spec.workloads = {std::string(kEventsWorkload), "register", "lookup"};

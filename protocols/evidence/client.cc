@@ -51,7 +51,7 @@ class EvidenceClient final : public VerifyingClient {
     wire::Access::Request request;
     request.set_key(key);
     const NodeId server = reader_.server();
-    const auto near = env_.call<wire::Access>(server, request, kCallTimeout);
+    const auto near = env_.call_adaptive<wire::Access>(server, request, {.least = kCallTimeout});
     if (!near || !near->served() || !accept(key, near->evidence(), server)) {
       if (!near || near->served()) reader_.abandon(server);
       const auto far = calls::call_leader<wire::Access>(env_, leader_, request, kLeaderTimeout);
@@ -139,7 +139,8 @@ class EvidenceClient final : public VerifyingClient {
     };
     verify();
     if (verified.verdict() == wire::UNKNOWN_SIGNER) {
-      const auto listed = env_.call<wire::Keys>(server, wire::Keys::Request(), kCallTimeout);
+      const auto listed =
+          env_.call_adaptive<wire::Keys>(server, wire::Keys::Request(), {.least = kCallTimeout});
       if (!listed) return false;
       for (const wire::PublicKey& one : listed->keys()) verifier_.trust(one.signer(), one.key());
       verify();

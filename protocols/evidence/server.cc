@@ -213,7 +213,8 @@ void Server::seal() {
   if (!machine_.confirm()) return;
   const auto ask = [this, request](NodeId server) -> std::optional<wire::Cosign::Response> {
     auto answer = server == env_.self() ? Result<wire::Cosign::Response>(cosign(request))
-                                        : env_.call<wire::Cosign>(server, request, kCosignTimeout);
+                                        : env_.call_adaptive<wire::Cosign>(
+                                              server, request, {.least = kCosignTimeout});
     if (!answer || !answer->has_cosignature()) return std::nullopt;
     return *std::move(answer);
   };

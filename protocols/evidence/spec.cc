@@ -21,6 +21,7 @@
 #include "sim/check/payload.h"
 #include "sim/run/defaults.h"
 #include "sim/run/options.h"
+#include "sim/run/progress/timing.h"
 #include "sim/run/scenario.pb.h"
 #include "sim/run/standard_checks.h"
 
@@ -160,7 +161,7 @@ std::vector<ProbeSpec> probes() {
 }
 
 std::shared_ptr<Ledger> ledger_of(const Setup& setup) {
-  return setup.views->get<Ledger>(setup.servers, ttl_of(setup));
+  return setup.views->get<Ledger>(setup.servers, ttl_of(setup), excess_delay(setup));
 }
 
 CheckSpec check_spec(const std::string& name, std::string promise, MakeCheck* make) {
@@ -214,12 +215,20 @@ std::vector<CheckSpec> checks() {
   return all;
 }
 
+// Evidence must be logged, signed by a quorum and logged twice more before it expires.
+std::optional<Objection> unmet_timing(const Setup& setup) {
+  const auto& options = setup.options_as<wire::Options>();
+  return first_unfit_timeout(
+      setup, {{.option = "ttl_ms", .value_ms = options.ttl_ms(), .round_trips = 10, .syncs = 8}});
+}
+
 }  // namespace
 
 ProtocolSpec spec() {
   ProtocolSpec spec{.name = "evidence",
                     .summary = "key-value store whose values carry verifiable proofs"};
   spec.ends_by_progress = true;
+  spec.unmet_timing = unmet_timing;
   declare_options<wire::Options, option_specs>(spec);
   spec.objects_to = objection_to;
   spec.workloads = {"documents", "lookup"};
@@ -233,7 +242,7 @@ ProtocolSpec spec() {
                      .survives_power_loss = true};
   };
   spec.make_process = [](Env& env, const Setup& setup) {
-    auto group = raft::group_options(setup, setup.servers, replicated::kElectionTimeout);
+    auto group = raft::group_options(setup, setup.servers, replicated::election_timeout_for(setup));
     group.snapshot_entries = static_cast<uint64_t>(options_in(setup).snapshot_entries());
     const Rules rules(find_planted(mutants(), setup.mutant).value_or(Mutant::kNone));
     return std::make_unique<Server>(env, group, options_in(setup), rules);

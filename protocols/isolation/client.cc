@@ -39,8 +39,10 @@ bool answers(const wire::Commit::Request& asked, const wire::Commit::Response& a
 template <class Rpc>
 Result<typename Rpc::Response> ask(Env& env, const Connection& connection,
                                    const typename Rpc::Request& request) {
-  return calls::retry(env, kRetryPolicy, connection.deadline, [&](Duration timeout) {
-    auto answer = env.call<Rpc>(connection.server, request, timeout);
+  return calls::retry(env, kRetryPolicy, connection.deadline, [&](Duration) {
+    const AdaptiveTimeout timeout{.least = kRetryPolicy.attempt_timeout,
+                                  .most = connection.deadline - env.now()};
+    auto answer = env.call_adaptive<Rpc>(connection.server, request, timeout);
     return answer && !answers(request, *answer) ? Error::kTimeout : std::move(answer);
   });
 }

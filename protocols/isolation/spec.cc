@@ -9,6 +9,7 @@
 #include "protocols/isolation/weaknesses.h"
 #include "protocols/isolation/words.h"
 #include "sim/run/options.h"
+#include "sim/run/progress/timing.h"
 #include "sim/run/recovery_check.h"
 #include "sim/run/standard_checks.h"
 
@@ -167,12 +168,24 @@ std::vector<ProbeSpec> probes() {
   };
 }
 
+// A transaction begins, reads at least twice, and commits.
+std::optional<Objection> unmet_timing(const Setup& setup) {
+  const auto& options = setup.options_as<wire::Options>();
+  return first_unfit_timeout(
+      setup, {{.option = "request_timeout_ms",
+               .value_ms = options.request_timeout_ms(),
+               .round_trips = 8,
+               .syncs = 2},
+              {.option = "idle_ms", .value_ms = options.idle_ms(), .round_trips = 2}});
+}
+
 }  // namespace
 
 ProtocolSpec spec() {
   ProtocolSpec spec{.name = "isolation",
                     .summary = "transactions on one server, at four isolation levels"};
   spec.ends_by_progress = true;
+  spec.unmet_timing = unmet_timing;
   declare_options<wire::Options, option_specs>(spec);
   spec.workloads = {"bank",        "books",     "foreign_keys", "orders",
                     "list_append", "registers", "lookup"};

@@ -16,6 +16,7 @@
 #include "sim/check/payload.h"
 #include "sim/run/components/components.h"
 #include "sim/run/options.h"
+#include "sim/run/progress/timing.h"
 #include "sim/run/standard_checks.h"
 
 namespace seedbed::journey {
@@ -85,7 +86,7 @@ std::optional<Objection> objects_to(const Setup& setup) {
 }
 
 std::shared_ptr<Ledger> ledger_of(const Setup& setup) {
-  return setup.views->get<Ledger>(uses_of(setup), setup.servers);
+  return setup.views->get<Ledger>(uses_of(setup), setup.servers, excess_delay(setup));
 }
 
 // Makes a check that reads the saga's disks, unless the shrinker has removed the saga.
@@ -169,11 +170,22 @@ void add_findings(ProtocolSpec& spec) {
   };
 }
 
+// A visit calls several components, one after the other.
+std::optional<Objection> unmet_timing(const Setup& setup) {
+  const auto& options = setup.options_as<wire::Options>();
+  return first_unfit_timeout(setup, {{.option = "timeout_ms",
+                                      .value_ms = options.timeout_ms(),
+                                      .round_trips = 12,
+                                      .syncs = 6,
+                                      .expiries = 1}});
+}
+
 }  // namespace
 
 ProtocolSpec spec() {
   ProtocolSpec spec{.name = "journey", .summary = "a whole shop: login, cart, payment and stock"};
   spec.ends_by_progress = true;
+  spec.unmet_timing = unmet_timing;
   declare_options<wire::Options, option_specs>(spec);
   spec.objects_to = objects_to;
   spec.workloads = {"journey", "shopping"};

@@ -7,10 +7,9 @@
 
 namespace seedbed::migration {
 
-RaftTargetClient::RaftTargetClient(Env& env, std::vector<NodeId> servers)
+RaftTargetClient::RaftTargetClient(Env& env, std::vector<NodeId> servers, Duration timeout)
     : self_(env.self()),
-      client_(env, std::move(servers),
-              {.timeout = mover::kStoreTimeout, .reads = raft::wire::READS_LEADER}) {}
+      client_(env, std::move(servers), {.timeout = timeout, .reads = raft::wire::READS_LEADER}) {}
 
 Response RaftTargetClient::attempt(const Operation& what, uint64_t operation) {
   using idempotent::Status;

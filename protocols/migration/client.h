@@ -14,7 +14,7 @@ namespace seedbed::migration {
 class RaftTargetClient final : public Client {
  public:
   // `env` is that of the store's component.
-  RaftTargetClient(Env& env, std::vector<NodeId> servers);
+  RaftTargetClient(Env& env, std::vector<NodeId> servers, Duration timeout);
 
   Response attempt(const Operation& what, uint64_t operation) override;
   bool retries_are_safe() const override { return true; }

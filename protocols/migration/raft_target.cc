@@ -8,8 +8,6 @@
 namespace seedbed::migration {
 namespace {
 
-using mover::kStoreTimeout;
-
 constexpr int kAttemptsInConflict = 3;
 
 std::string version_key(const std::string& key) { return std::string(kVersionPrefix) + key; }
@@ -36,8 +34,9 @@ RaftTarget::RaftTarget(Env& env, const std::vector<NodeId>& servers,
                        const RaftTargetOptions& options)
     : env_(env),
       options_(options),
-      queries_(env, servers, kStoreTimeout / 2),
-      commands_(env, servers, {.timeout = kStoreTimeout / 2, .reads = raft::wire::READS_LEADER}) {}
+      queries_(env, servers, options_.timeout / 2),
+      commands_(env, servers,
+                {.timeout = options_.timeout / 2, .reads = raft::wire::READS_LEADER}) {}
 
 // Among dual writers, a conflict is common and no sign of trouble.
 std::optional<movable::Report> RaftTarget::send(const movable::Control& control) {
@@ -82,8 +81,8 @@ std::optional<movable::Report> RaftTarget::try_once(const movable::Control& cont
 }
 
 std::optional<movable::Report> RaftTarget::look_up(const std::string& key) {
-  const Result<raft::FoundValues> found =
-      commands_.get({std::string(kMarkerKey), key, version_key(key)}, env_.now() + kStoreTimeout);
+  const Result<raft::FoundValues> found = commands_.get(
+      {std::string(kMarkerKey), key, version_key(key)}, env_.now() + options_.timeout);
   if (!found) return std::nullopt;
   movable::Report report = decode_marker(found->at(0)).ownership.report();
   report.batch = movable::versioned_row(
@@ -100,7 +99,7 @@ std::optional<RaftTarget::Steps> RaftTarget::steps_to_store(const movable::Contr
   }
   std::vector<std::string> keys;
   for (const movable::Row& row : rows) keys.push_back(version_key(row.key));
-  const Result<raft::FoundValues> versions = commands_.get(keys, env_.now() + kStoreTimeout);
+  const Result<raft::FoundValues> versions = commands_.get(keys, env_.now() + options_.timeout);
   if (!versions) return std::nullopt;
   for (size_t i = 0; i < rows.size(); ++i) {
     // Versions only grow, so a row that is left out needs no expectation.
@@ -116,7 +115,7 @@ std::optional<RaftTarget::Steps> RaftTarget::steps_to_store(const movable::Contr
 
 std::optional<RaftTarget::Stored> RaftTarget::read_marker() {
   const auto answer =
-      queries_.query(std::string(kMarkerKey), /*anywhere=*/false, env_.now() + kStoreTimeout);
+      queries_.query(std::string(kMarkerKey), /*anywhere=*/false, env_.now() + options_.timeout);
   if (!answer) return std::nullopt;
   return std::optional<Stored>(std::in_place,
                                answer->found() ? Stored(answer->value()) : std::nullopt);
@@ -126,7 +125,7 @@ bool RaftTarget::commit(const Stored& expected, Steps steps) {
   steps.emplace_back(raft::Expect{std::string(kMarkerKey), expected});
   mover::perhaps_stall(env_);
   const Result<raft::KvResult> result =
-      commands_.execute(raft::Transaction{std::move(steps)}, env_.now() + kStoreTimeout);
+      commands_.execute(raft::Transaction{std::move(steps)}, env_.now() + options_.timeout);
   has_conflict_ = result && result->status != raft::KvStatus::kOk;
   return result && !has_conflict_;
 }
@@ -135,7 +134,7 @@ template <class Visit>
 bool RaftTarget::for_each_page(std::string_view prefix, Visit visit) {
   for (std::string first(prefix);;) {
     std::optional<raft::KvRows> rows =
-        queries_.scan(first, options_.page_rows, env_.now() + kStoreTimeout);
+        queries_.scan(first, options_.page_rows, env_.now() + options_.timeout);
     if (!rows) return false;
     if (rows->empty() || !rows->front().first.starts_with(prefix)) return true;
     first = rows->back().first + '\0';

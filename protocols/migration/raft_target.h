@@ -33,6 +33,7 @@ struct RaftTargetOptions {
   uint32_t page_rows = 4096;  // in one answer to a scan, at most
   bool dual_writes = false;
   Rules rules;
+  Duration timeout = mover::kStoreTimeout;  // of one query or command
 };
 
 class RaftTarget final : public mover::ManagedStore {

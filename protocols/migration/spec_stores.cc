@@ -7,10 +7,12 @@
 #include "protocols/migration/migration.pb.h"
 #include "protocols/migration/raft_target.h"
 #include "protocols/migration/source_host.h"
+#include "protocols/parts/replicated/spec_state_machine.h"
 #include "protocols/primary_backup/spec.h"
 #include "protocols/primary_backup/spec_options.h"
 #include "protocols/raft/server/replica.h"
 #include "protocols/raft/spec_group.h"
+#include "sim/run/progress/timing.h"
 #include "sim/run/standard_checks.h"
 
 namespace seedbed::migration {
@@ -66,6 +68,9 @@ class PrimaryBackupStore final : public Store {
         setup_(setup_within(run, place_.authority)) {
     options_.set_authority(static_cast<int32_t>(number(place_.authority.back())));
     options_.set_checkpoint_every(run.options_as<wire::Options>().snapshot_entries());
+    const auto excess_ms = static_cast<int32_t>(excess_delay(run) / 1ms);
+    options_.set_lease_ms(options_.lease_ms() + 8 * excess_ms);
+    options_.set_request_timeout_ms(options_.request_timeout_ms() + 8 * excess_ms);
     setup_.servers.insert(setup_.servers.end(), place_.replicas.begin(), place_.replicas.end());
     setup_.options = &options_;
   }
@@ -95,12 +100,14 @@ class RaftStore final : public Store {
   RaftStore(const Setup& run, std::vector<NodeId> members)
       : setup_(setup_within(run, std::move(members))) {
     options_.config.voters = setup_.servers;
+    options_.config.election_timeout = replicated::election_timeout_for(run);
     options_.rules = raft::group_rules(run);
     const auto& options = run.options_as<wire::Options>();
     options_.snapshot_entries = static_cast<uint64_t>(options.snapshot_entries());
     as_target_ = {.page_rows = static_cast<uint32_t>(options.page_rows()),
                   .dual_writes = options.dual_writes(),
-                  .rules = rules_of(run)};
+                  .rules = rules_of(run),
+                  .timeout = mover::kStoreTimeout + 10 * excess_delay(run)};
   }
 
   Embedded system() const override { return {"target", setup_, &raft_checks()}; }
@@ -108,7 +115,7 @@ class RaftStore final : public Store {
     return std::make_unique<raft::Replica>(env, options_);
   }
   std::unique_ptr<Client> make_client(Env& env) const override {
-    return std::make_unique<RaftTargetClient>(env, setup_.servers);
+    return std::make_unique<RaftTargetClient>(env, setup_.servers, as_target_.timeout);
   }
   std::unique_ptr<mover::ManagedStore> make_managed(Env& env) const override {
     return std::make_unique<RaftTarget>(env, setup_.servers, as_target_);

@@ -18,6 +18,7 @@
 #include "sim/check/workloads/serializability.h"
 #include "sim/run/defaults.h"
 #include "sim/run/options.h"
+#include "sim/run/progress/timing.h"
 #include "sim/run/scenario.pb.h"
 #include "sim/run/standard_checks.h"
 
@@ -97,7 +98,7 @@ class MixedWorkload final : public Workload {
 };
 
 std::shared_ptr<Ledger> ledger_of(const Setup& setup) {
-  return setup.views->get<Ledger>(setup.servers, options_in(setup));
+  return setup.views->get<Ledger>(setup.servers, options_in(setup), excess_delay(setup));
 }
 
 CheckSpec check_spec(const std::string& name, std::string promise, MakeCheck* make) {
@@ -153,12 +154,33 @@ std::vector<CheckSpec> checks() {
   return all;
 }
 
+// A server reaches TARGET only while its probes and its writes to all disks return in time.
+std::optional<Objection> unmet_timing(const Setup& setup) {
+  const auto& options = setup.options_as<wire::Options>();
+  return first_unfit_timeout(
+      setup, {{.option = "client_timeout_ms",
+               .value_ms = options.client_timeout_ms(),
+               .round_trips = 4,
+               .syncs = 3,
+               .expiries = 1},
+              {.option = "contact_timeout_ms",
+               .value_ms = options.contact_timeout_ms(),
+               .round_trips = 4,
+               .syncs = 2},
+              {.option = "max_staleness_ms",
+               .value_ms = options.max_staleness_ms(),
+               .round_trips = 4,
+               .syncs = 2},
+              {.option = "dwell_ms", .value_ms = options.dwell_ms(), .expiries = 4}});
+}
+
 }  // namespace
 
 ProtocolSpec spec() {
   ProtocolSpec spec{.name = "modes",
                     .summary = "a service that degrades by modes, with stated guarantees"};
   spec.ends_by_progress = true;
+  spec.unmet_timing = unmet_timing;
   declare_options<wire::Options, option_specs>(spec);
   spec.objects_to = objection_to;
   spec.workloads = {"mixed", "register", "lookup", "append"};
@@ -177,7 +199,7 @@ ProtocolSpec spec() {
                      .clock_error = 24h};
   };
   spec.make_process = [](Env& env, const Setup& setup) {
-    auto group = raft::group_options(setup, setup.servers, replicated::kElectionTimeout);
+    auto group = raft::group_options(setup, setup.servers, replicated::election_timeout_for(setup));
     group.snapshot_entries = static_cast<uint64_t>(options_in(setup).snapshot_entries());
     const Rules rules(find_planted(mutants(), setup.mutant).value_or(Mutant::kNone));
     return std::make_unique<Server>(env, group, options_in(setup), rules);

@@ -40,7 +40,8 @@ Response OutboxClient::change(const Operation& what, uint64_t operation) {
                                                  .expected = what.expected}));
   calls::Retries retries(env_, kRetryPolicy, env_.now() + timeout_);
   for (; retries.next(); retries.back_off()) {
-    const auto answer = env_.call<wire::Operate>(any(), request, retries.timeout());
+    const auto answer =
+        env_.call_adaptive<wire::Operate>(any(), request, retries.adaptive_timeout());
     if (answer && answer->reply() == wire::REPLY_DONE) {
       const Status status{static_cast<uint8_t>(answer->status())};
       if (status == Status::kDone) return Response::done();
@@ -56,7 +57,7 @@ Response OutboxClient::get(const std::string& key) {
   request.set_key(key);
   calls::Retries retries(env_, kRetryPolicy, env_.now() + timeout_);
   for (; retries.next(); retries.back_off()) {
-    const auto answer = env_.call<wire::Get>(any(), request, retries.timeout());
+    const auto answer = env_.call_adaptive<wire::Get>(any(), request, retries.adaptive_timeout());
     if (answer && answer->reply() == wire::REPLY_DONE) {
       return answer->found() ? Response::found(answer->value()) : Response::absent();
     }

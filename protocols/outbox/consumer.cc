@@ -14,11 +14,12 @@ constexpr Duration kPatience = 1s;
 
 void Consumer::start() {
   if (!machine_.recover()) return;
+  const Duration patience = kPatience + options_.extra_time;
   for (;; env_.sleep(options_.poll)) {
     wire::Pull::Request pull;
     pull.set_most(options_.batch_events);
     const auto pulled =
-        call_until<wire::Pull>(env_, kConsumerJitter, {options_.queue, env_.now() + kPatience},
+        call_until<wire::Pull>(env_, kConsumerJitter, {options_.queue, env_.now() + patience},
                                [&](uint64_t) { return pull; });
     if (!pulled || pulled->deliveries().empty()) continue;
     wire::Acknowledge::Request done;
@@ -29,7 +30,7 @@ void Consumer::start() {
     if (options_.rules.acknowledges_late()) machine_.await();
     // If this does not arrive, the events come again.
     (void)call_until<wire::Acknowledge>(env_, kConsumerJitter,
-                                        {options_.queue, env_.now() + kPatience},
+                                        {options_.queue, env_.now() + patience},
                                         [&](uint64_t) { return done; });
   }
 }

@@ -15,6 +15,7 @@ struct ConsumerOptions {
   uint64_t checkpoint_every = 64;
   Rules rules;
   uint32_t batch_events = 16;  // fetched at once
+  Duration extra_time{};       // for each call, on a slow network or slow disks
 };
 
 class Consumer final : public Process {

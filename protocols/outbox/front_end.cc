@@ -82,7 +82,8 @@ Result<wire::Get::Response> FrontEnd::get(const std::string& key) {
     wire::Remember::Request remember;
     remember.set_key(key);
     // The cache is there to be fast: if it is not, the database has to do.
-    const auto known = env_.call<wire::Remember>(options_.cache, std::move(remember), kCacheTime);
+    const auto known = env_.call_adaptive<wire::Remember>(options_.cache, std::move(remember),
+                                                          {.least = kCacheTime});
     if (known && known->hit()) {
       response.set_reply(wire::REPLY_DONE);
       response.set_found(known->found());
@@ -113,9 +114,9 @@ void FrontEnd::keep_relaying() {
     env_.sleep(options_.poll + Duration(static_cast<int64_t>(env_.random(kRelayPause, spread))));
     wire::Poll::Request poll;
     poll.set_most(options_.batch_events);
-    const auto rows =
-        call_until<wire::Poll>(env_, kJitter, {options_.database, env_.now() + kRelayPatience},
-                               [&](uint64_t) { return poll; });
+    const auto rows = call_until<wire::Poll>(
+        env_, kJitter, {options_.database, env_.now() + kRelayPatience + options_.extra_time},
+        [&](uint64_t) { return poll; });
     if (!rows || rows->rows().empty()) continue;
     if (env_.buggify(kRelayTwice)) (void)relay(*rows);
     (void)relay(*rows);
@@ -129,7 +130,7 @@ bool FrontEnd::relay(const wire::Poll::Response& rows) {
     *publish.add_events() = row.event();
     sent.add_numbers(row.number());
   }
-  const NodeTime deadline = env_.now() + kRelayPatience;
+  const NodeTime deadline = env_.now() + kRelayPatience + options_.extra_time;
   const auto published = call_until<wire::Publish>(env_, kJitter, {options_.queue, deadline},
                                                    [&](uint64_t) { return publish; });
   // Without a word from the queue the rows stay, and are published again.

@@ -21,6 +21,7 @@ struct FrontEndOptions {
   Duration poll = 40ms;
   Rules rules;
   uint32_t batch_events = 16;  // that the relay fetches at once
+  Duration extra_time{};       // for the relay's calls, on a slow network or slow disks
 };
 
 class FrontEnd final : public Process {

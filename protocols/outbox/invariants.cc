@@ -11,6 +11,7 @@
 #include "protocols/parts/services/invariants_progress.h"
 #include "protocols/parts/storage/invariants_checkpoint.h"
 #include "sim/check/payload.h"
+#include "sim/check/replicas/work_meter.h"
 #include "sim/history/history.pb.h"
 #include "sim/history/operation.h"
 
@@ -328,7 +329,7 @@ class PermitsOnce final : public Checker {
   std::map<uint64_t, Fact> given_;
 };
 
-class OutboxDrained final : public Checker {
+class OutboxDrained final : public Checker, public WorkMeter {
  public:
   OutboxDrained(Disks disks, Parts parts)
       : Checker("OutboxDrained"),
@@ -351,6 +352,9 @@ class OutboxDrained final : public Checker {
     const bool alone = event.node == parts_.database || event.node == parts_.queue ||
                        event.node == parts_.consumer;
     if (alone) promised_ = false;
+  }
+  WorkLeft work_left() const override {
+    return {.unit = "unprocessed events", .amount = promised_ ? disks_->open().size() : 0};
   }
   void finish() override {
     evaluated(disks_->committed().size());

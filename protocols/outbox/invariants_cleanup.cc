@@ -119,11 +119,11 @@ class PermitsExpire final : public Checker {
 
 class BacklogCleared final : public Checker {
  public:
-  BacklogCleared(Disks disks, const wire::Options& options)
+  BacklogCleared(Disks disks, const wire::Options& options, Duration extra_time)
       : Checker("BacklogCleared"),
         disks_(std::move(disks)),
         batch_events_(options.batch_events()),
-        idle_time_(2s + 2ms * options.poll_ms() + 1ms * options.redeliver_ms()) {}
+        idle_time_(2s + extra_time + 2ms * options.poll_ms() + 1ms * options.redeliver_ms()) {}
 
   EventKinds interests() const override {
     return EventKinds(EventKind::kDurable, EventKind::kStart, EventKind::kSend, EventKind::kHeal,
@@ -200,8 +200,9 @@ std::unique_ptr<Checker> make_permits_expire(Duration permit_time) {
   return std::make_unique<PermitsExpire>(permit_time);
 }
 
-std::unique_ptr<Checker> make_backlog_cleared(Disks disks, const wire::Options& options) {
-  return std::make_unique<BacklogCleared>(std::move(disks), options);
+std::unique_ptr<Checker> make_backlog_cleared(Disks disks, const wire::Options& options,
+                                              Duration extra_time) {
+  return std::make_unique<BacklogCleared>(std::move(disks), options, extra_time);
 }
 
 }  // namespace seedbed::outbox

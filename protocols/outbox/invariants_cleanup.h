@@ -20,6 +20,7 @@ std::unique_ptr<Checker> make_permits_expire(Duration permit_time);
 
 // BacklogCleared: no batch exceeds batch_events or has an event twice, and when the disks have been
 // idle for some time after the faults, outbox and queue are empty. Evaluates transactions.
-std::unique_ptr<Checker> make_backlog_cleared(Disks disks, const wire::Options& options);
+std::unique_ptr<Checker> make_backlog_cleared(Disks disks, const wire::Options& options,
+                                              Duration extra_time);
 
 }  // namespace seedbed::outbox

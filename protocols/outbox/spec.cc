@@ -16,8 +16,10 @@
 #include "protocols/outbox/words.h"
 #include "sim/check/linear/staleness_checker.h"
 #include "sim/check/payload.h"
+#include "sim/check/replicas/work_meter.h"
 #include "sim/run/components/numbered_roles.h"
 #include "sim/run/options.h"
+#include "sim/run/progress/timing.h"
 #include "sim/run/recovery_check.h"
 #include "sim/run/scenario.pb.h"
 #include "sim/run/standard_checks.h"
@@ -105,7 +107,8 @@ std::unique_ptr<Process> make_process(Env& env, const Setup& setup) {
                                                            .poll = ms(options.poll_ms()),
                                                            .checkpoint_every = checkpoint_every,
                                                            .rules = rules,
-                                                           .batch_events = batch_events});
+                                                           .batch_events = batch_events,
+                                                           .extra_time = 8 * excess_delay(setup)});
   }
   return std::make_unique<FrontEnd>(
       env, FrontEndOptions{.database = parts.database,
@@ -115,7 +118,8 @@ std::unique_ptr<Process> make_process(Env& env, const Setup& setup) {
                            .budget = ms(options.request_timeout_ms()) * 4 / 5,
                            .poll = ms(options.poll_ms()),
                            .rules = rules,
-                           .batch_events = batch_events});
+                           .batch_events = batch_events,
+                           .extra_time = 8 * excess_delay(setup)});
 }
 
 Disks disks_of(const Setup& setup) { return setup.views->get<PartDisks>(parts_of(setup)); }
@@ -167,7 +171,9 @@ std::vector<CheckSpec> checks() {
        }},
       {"OutboxDrained", "once the faults are over, the consumer processes every committed event",
        Evidence::kWorld,
-       [](const Setup& setup) { return make_drained(disks_of(setup), parts_of(setup)); }},
+       [](const Setup& setup) {
+         return metered(make_drained(disks_of(setup), parts_of(setup)), *setup.views);
+       }},
       {"PublishedDurable", "an event is passed on only once it is durable", Evidence::kWorld,
        [](const Setup& setup) { return make_published_durable(disks_of(setup)); }},
       {"CacheFresh", "a get returns what the database held no longer ago than the staleness bound",
@@ -184,7 +190,9 @@ std::vector<CheckSpec> checks() {
        }},
       {"BacklogCleared", "events move in bounded batches, and leave outbox and queue in the end",
        Evidence::kWorld,
-       [](const Setup& setup) { return make_backlog_cleared(disks_of(setup), options_of(setup)); }},
+       [](const Setup& setup) {
+         return make_backlog_cleared(disks_of(setup), options_of(setup), 8 * excess_delay(setup));
+       }},
       recovery_check(),
       standard_check("Progress",
                      [](const Setup& setup, const MakeChecker&) {
@@ -282,12 +290,30 @@ std::string caption(const TraceEvent& event) {
                      effect->event().id().operation());
 }
 
+// A request passes a front end on its way to the database.
+std::optional<Objection> unmet_timing(const Setup& setup) {
+  const auto& options = setup.options_as<wire::Options>();
+  return first_unfit_timeout(
+      setup, {{.option = "request_timeout_ms",
+               .value_ms = options.request_timeout_ms(),
+               .round_trips = 4,
+               .syncs = 2},
+              {.option = "redeliver_ms", .value_ms = options.redeliver_ms(), .expiries = 1},
+              {.option = "poll_ms", .value_ms = options.poll_ms(), .expiries = 4}});
+}
+
+std::vector<ContinuationSpec> continuations() {
+  return {{"OutboxDrained", "the timer of a relay (options.poll_ms)", "Poll"}};
+}
+
 }  // namespace
 
 ProtocolSpec spec() {
   ProtocolSpec spec{.name = "outbox",
                     .summary = "stateless service with transactional outbox, queue, inbox"};
   spec.ends_by_progress = true;
+  spec.continuations = continuations();
+  spec.unmet_timing = unmet_timing;
   declare_options<wire::Options, option_specs>(spec);
   spec.objects_to = objection_to;
   spec.needs_server = needs_server;

@@ -28,8 +28,9 @@ std::optional<Ownership> ownership_from(std::string_view text) {
   return Ownership{Epoch{epoch}, NodeId{owner}};
 }
 
-Authority::Authority(Env& env, std::vector<NodeId> servers)
-    : client_(env, std::move(servers), {.timeout = kTimeout, .reads = raft::wire::READS_LEADER}) {}
+Authority::Authority(Env& env, std::vector<NodeId> servers, Duration extra_time)
+    : client_(env, std::move(servers),
+              {.timeout = kTimeout + extra_time, .reads = raft::wire::READS_LEADER}) {}
 
 std::optional<Ownership> Authority::read() {
   const Response answer = client_.attempt(Operation::get(std::string(kRecordKey)), ++operations_);

@@ -34,7 +34,8 @@ std::optional<Ownership> ownership_from(std::string_view text);
 
 class Authority {
  public:
-  Authority(Env& env, std::vector<NodeId> servers);
+  // On a slow network or slow disks, each call may take `extra_time` longer.
+  Authority(Env& env, std::vector<NodeId> servers, Duration extra_time = {});
 
   // The record as it stood at some moment during the call. Blocks; nothing if it takes too long.
   std::optional<Ownership> read();

@@ -36,7 +36,8 @@ Response PrimaryBackupClient::write(const Operation& what, uint64_t operation) {
   wire::Write::Request request;
   request.set_command(encode(idempotent::command_of(what, env_.self(), operation)));
   for (calls::Retries retries(env_, kRetryPolicy, env_.now() + timeout_); retries.next();) {
-    const auto answer = env_.call<wire::Write>(asked_.server(), request, retries.timeout());
+    const auto answer =
+        env_.call_adaptive<wire::Write>(asked_.server(), request, retries.adaptive_timeout());
     if (answer && answer->reply() == wire::REPLY_DONE) {
       token_ = std::max(token_, answer->index());
       return idempotent::response_to(static_cast<Status>(answer->status()));
@@ -54,7 +55,8 @@ Response PrimaryBackupClient::read(const std::string& key) {
   request.set_token(reads_ == wire::TOKEN ? token_ : 0);
   for (calls::Retries retries(env_, kRetryPolicy, env_.now() + timeout_); retries.next();) {
     if (reads_ != wire::PRIMARY) asked_.presume(any());
-    const auto answer = env_.call<wire::Read>(asked_.server(), request, retries.timeout());
+    const auto answer =
+        env_.call_adaptive<wire::Read>(asked_.server(), request, retries.adaptive_timeout());
     if (answer && answer->reply() == wire::REPLY_DONE) {
       token_ = std::max(token_, answer->index());
       return answer->found() ? Response::found(answer->value()) : Response::absent();

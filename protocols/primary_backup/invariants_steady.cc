@@ -15,6 +15,7 @@ namespace {
 
 // After healing: an election in the authority, a failed candidacy and a failover.
 constexpr Duration kTimeToSteady = 3s;
+constexpr int64_t kLeasesToSteady = 5;  // the same, if leases are long
 // The service is idle once no replica has applied an entry for this long.
 constexpr Duration kTimeToIdle = 1s;
 // This many consecutive refused reads or early heartbeats are a finding.
@@ -22,8 +23,11 @@ constexpr int kLongestStreak = 8;
 
 class SteadyState final : public Checker {
  public:
-  SteadyState(Disks disks, wire::Options options)
-      : Checker("SteadyState"), disks_(std::move(disks)), options_(std::move(options)) {}
+  SteadyState(Disks disks, wire::Options options, const SteadyTiming& timing)
+      : Checker("SteadyState"),
+        disks_(std::move(disks)),
+        options_(std::move(options)),
+        timing_(timing) {}
 
   EventKinds interests() const override {
     return EventKinds(EventKind::kDurable, EventKind::kStart, EventKind::kSend, EventKind::kProbe,
@@ -77,10 +81,12 @@ class SteadyState final : public Checker {
   };
 
   bool is_steady(const TraceEvent& event) const {
-    return healed_ && !has_lasting_fault_ && event.time - *healed_ > kTimeToSteady;
+    const Duration failover =
+        std::max<Duration>(kTimeToSteady, kLeasesToSteady * options_.lease_ms() * 1ms);
+    return healed_ && !has_lasting_fault_ && event.time - *healed_ > failover + timing_.extra_time;
   }
   bool is_idle(const TraceEvent& event) const {
-    return is_steady(event) && event.time - applied_ > kTimeToIdle;
+    return is_steady(event) && event.time - applied_ > kTimeToIdle + timing_.extra_time;
   }
 
   void judge_request(const TraceEvent& event, const wire::Replicate::Request& request) {
@@ -134,10 +140,10 @@ class SteadyState final : public Checker {
     replicas_[event.node].first_of_reign =
         role.primary() ? std::optional(disks_->last(event.node).index + 1) : std::nullopt;
     if (role.primary() || !is_steady(event)) return;
-    fail(event,
-         fmt::format("steps down from epoch {}, {} ms after the last fault", role.epoch(),
-                     (event.time - *healed_) / 1ms),
-         "that a healthy primary stays");
+    fail_to_be_steady(event,
+                      fmt::format("steps down from epoch {}, {} ms after the last fault",
+                                  role.epoch(), (event.time - *healed_) / 1ms),
+                      "that a healthy primary stays");
   }
 
   void judge_write(const TraceEvent& event, const wire::Write::Response& write) {
@@ -162,23 +168,32 @@ class SteadyState final : public Checker {
       int& refused = replicas_[event.node].refused_reads;
       refused = read->reply() == wire::REPLY_DONE ? 0 : refused + 1;
       if (refused < kLongestStreak) return;
-      fail(event, fmt::format("refuses {} reads in a row without faults", refused),
-           "that every replica answers");
+      fail_to_be_steady(event, fmt::format("refuses {} reads in a row without faults", refused),
+                        "that every replica answers");
     } else if (payload_as<wire::Install::Request>(event) != nullptr && is_idle(event)) {
-      fail(event,
-           fmt::format("sends a snapshot to n{} while the service is idle", number(event.peer)),
-           "that the backup has caught up");
+      fail_to_be_steady(
+          event,
+          fmt::format("sends a snapshot to n{} while the service is idle", number(event.peer)),
+          "that the backup has caught up");
     }
   }
 
-  void fail(const TraceEvent& event, const std::string& action, const std::string& expected) {
+  void fail_to_be_steady(const TraceEvent& event, const std::string& action,
+                         const std::string& expected) {
+    fail(event, action, expected,
+         timing_.has_fitting_timeouts ? CheckStatus::kViolation : CheckStatus::kLiveness);
+  }
+
+  void fail(const TraceEvent& event, const std::string& action, const std::string& expected,
+            CheckStatus status = CheckStatus::kViolation) {
     const std::string actual = fmt::format("n{} {}", number(event.node), action);
-    violate(event, fmt::format("{}; expected {}", actual, expected), {fact(event, action)},
-            {.actual = actual, .expected = expected});
+    conclude(status, fmt::format("{}; expected {}", actual, expected), {fact(event, action)},
+             event.index, {.actual = actual, .expected = expected});
   }
 
   Disks disks_;
   wire::Options options_;
+  SteadyTiming timing_;
   std::optional<Time> healed_;  // or the latest restart after that
   bool has_lasting_fault_ = false;
   Time applied_{};  // when a replica last applied an entry
@@ -187,8 +202,9 @@ class SteadyState final : public Checker {
 
 }  // namespace
 
-std::unique_ptr<Checker> make_steady_state(Disks disks, const wire::Options& options) {
-  return std::make_unique<SteadyState>(std::move(disks), options);
+std::unique_ptr<Checker> make_steady_state(Disks disks, const wire::Options& options,
+                                           const SteadyTiming& timing) {
+  return std::make_unique<SteadyState>(std::move(disks), options, timing);
 }
 
 }  // namespace seedbed::primary_backup

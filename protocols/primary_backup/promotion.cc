@@ -102,7 +102,8 @@ void Replica::ask_for_fence(NodeId other, Epoch epoch, NodeTime deadline) {
   while (is_candidate(epoch) && env_.now() < deadline) {
     wire::Fence::Request request;
     request.set_epoch(number(epoch));
-    const auto answer = env_.call<wire::Fence>(other, std::move(request), kVoteTime);
+    const auto answer =
+        env_.call_adaptive<wire::Fence>(other, std::move(request), {.least = kVoteTime});
     if (!is_candidate(epoch)) return;
     if (answer && answer->granted()) {
       votes_.push_back({.from = other, .last = from_wire(answer->last())});
@@ -132,7 +133,8 @@ bool Replica::fetch_best(Epoch epoch) {
     wire::Fetch::Request request;
     request.set_epoch(number(epoch));
     to_wire(store_.applied(), request.mutable_behind());
-    const auto answer = env_.call<wire::Fetch>(vote.from, std::move(request), kVoteTime);
+    const auto answer =
+        env_.call_adaptive<wire::Fetch>(vote.from, std::move(request), {.least = kVoteTime});
     if (!is_candidate(epoch)) return false;
     if (!answer || !answer->granted()) {
       env_.sleep(kAskAgain);

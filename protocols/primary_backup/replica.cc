@@ -29,7 +29,7 @@ JournalOptions detuned(Env& env, JournalOptions options) {
 Replica::Replica(Env& env, ReplicaOptions options)
     : env_(env),
       options_(std::move(options)),
-      authority_(env, options_.authority),
+      authority_(env, options_.authority, options_.extra_time),
       journal_(env, detuned(env, options_.journal)),
       store_(options_.rules),
       changed_(env.scheduler()) {}
@@ -128,7 +128,11 @@ Result<wire::Write::Response> Replica::on_write(const wire::Write::Request& requ
     response.set_index(store_.applied().index);
     return response;
   }
-  if (waiting_.size() >= options_.max_in_flight || env_.buggify(kBusy)) {
+  // Once writes queue up, an entry for each retry would lengthen the queue and cause more retries.
+  const bool is_queued = waiting_.size() > options_.entries_per_message &&
+                         std::ranges::count(log_.behind(commit_, options_.max_in_flight),
+                                            request.command(), &LogEntry::command) > 0;
+  if (is_queued || waiting_.size() >= options_.max_in_flight || env_.buggify(kBusy)) {
     response.set_reply(wire::REPLY_NOT_NOW);
     return response;
   }

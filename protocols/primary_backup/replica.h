@@ -48,6 +48,7 @@ struct ReplicaOptions {
   JournalOptions journal;
   Rules rules;
   size_t max_in_flight = 1000;  // writes that wait for their commit; further ones are refused
+  Duration extra_time{};        // for each call to the authority, on a slow network or slow disks
 };
 
 class Replica final : public Process {

@@ -99,7 +99,8 @@ void Replica::send_entries(NodeId backup, Epoch epoch) {
                     .first_value = number(epoch),
                     .second = "last",
                     .second_value = prev + static_cast<uint64_t>(request.entries_size())};
-  const auto answer = env_.call<wire::Replicate>(backup, std::move(request), kBackupTime, label);
+  const auto answer = env_.call_adaptive<wire::Replicate>(backup, std::move(request),
+                                                          {.least = kBackupTime}, label);
   if (!leads(epoch)) return;
   if (!answer) {
     if (answer.error() == Error::kUnavailable) env_.sleep(kBackupPause);
@@ -140,7 +141,8 @@ void Replica::send_snapshot(NodeId backup, Epoch epoch) {
   request.mutable_snapshot()->set_data(store_.data());
   to_wire(*followers_.at(backup).wants_snapshot, request.mutable_replaces());
   const NodeTime asked = env_.now();
-  const auto answer = env_.call<wire::Install>(backup, std::move(request), kBackupTime);
+  const auto answer =
+      env_.call_adaptive<wire::Install>(backup, std::move(request), {.least = kBackupTime});
   if (!leads(epoch)) return;
   if (!answer) {
     if (answer.error() == Error::kUnavailable) env_.sleep(kBackupPause);

@@ -7,6 +7,7 @@
 
 #include "protocols/primary_backup/client.h"
 #include "protocols/primary_backup/invariants.h"
+#include "protocols/primary_backup/invariants_agreement.h"
 #include "protocols/primary_backup/invariants_quorums.h"
 #include "protocols/primary_backup/invariants_steady.h"
 #include "protocols/primary_backup/replica.h"
@@ -15,9 +16,10 @@
 #include "protocols/raft/server/replica.h"
 #include "protocols/raft/spec_group.h"
 #include "sim/check/payload.h"
-#include "sim/check/replicas/convergence.h"
+#include "sim/check/replicas/work_meter.h"
 #include "sim/run/components/numbered_roles.h"
 #include "sim/run/options.h"
+#include "sim/run/progress/timing.h"
 #include "sim/run/recovery_check.h"
 #include "sim/run/standard_checks.h"
 
@@ -67,6 +69,7 @@ std::unique_ptr<Process> make_process(Env& env, const Setup& setup) {
   if (is_authority(setup, env.self())) {
     raft::ReplicaOptions authority;
     authority.config.voters = servers_of(setup, true);
+    authority.config.election_timeout += 3 * excess_delay(setup);
     authority.rules = raft::group_rules(setup);
     return std::make_unique<raft::Replica>(env, std::move(authority));
   }
@@ -82,6 +85,8 @@ std::unique_ptr<Process> make_process(Env& env, const Setup& setup) {
   replica.retained_entries = static_cast<Index>(options.retained_entries());
   replica.entries_per_message = static_cast<size_t>(options.entries_per_message());
   replica.max_in_flight = static_cast<size_t>(options.max_in_flight());
+  replica.extra_time = 8 * excess_delay(setup);
+  replica.patience += replica.extra_time;
   replica.rules = Rules(find_mutant(setup.mutant).value_or(Mutant::kNone));
   return std::make_unique<Replica>(env, std::move(replica));
 }
@@ -134,6 +139,25 @@ bool needs_server(const Setup& setup, NodeId server) {
   return servers_of(setup, is_authority(setup, server)).size() == 1;
 }
 
+// A lease counts from the sending of a request, and must last until the answer to the next one.
+// A backup stands for election after up to two leases.
+std::optional<Objection> unmet_timing(const Setup& setup) {
+  const auto& options = setup.options_as<wire::Options>();
+  if (auto unmet =
+          timeout_below_period({.option = "lease_ms", .value_ms = options.lease_ms()},
+                               {.option = "heartbeat_ms", .value_ms = options.heartbeat_ms()}))
+    return unmet;
+  return first_unfit_timeout(setup, {{.option = "lease_ms",
+                                      .value_ms = options.lease_ms(),
+                                      .round_trips = 4,
+                                      .syncs = 6,
+                                      .expiries = 2},
+                                     {.option = "request_timeout_ms",
+                                      .value_ms = options.request_timeout_ms(),
+                                      .round_trips = 4,
+                                      .syncs = 4}});
+}
+
 raft::Groups authority_of(const Setup& setup) { return {.members = {servers_of(setup, true)}}; }
 
 std::vector<CheckSpec> checks_of_replicas() {
@@ -149,7 +173,9 @@ std::vector<CheckSpec> checks_of_replicas() {
        Evidence::kWorld,
        [](const Setup& setup) -> std::unique_ptr<Checker> {
          if (policy_of(setup).replicas == 1) return nullptr;
-         return std::make_unique<ConvergenceChecker>("ReplicasAgree", digest_of);
+         return metered(
+             std::make_unique<ReplicasAgree>(/*has_fitting_timeouts=*/!unmet_timing(setup)),
+             *setup.views);
        }},
       recovery_check(),
       {"SteadyState",
@@ -157,7 +183,9 @@ std::vector<CheckSpec> checks_of_replicas() {
        Evidence::kWorld,
        [](const Setup& setup) -> std::unique_ptr<Checker> {
          if (!options_of(setup).check_steady_state()) return nullptr;
-         return make_steady_state(disks_of(setup), options_of(setup));
+         return make_steady_state(disks_of(setup), options_of(setup),
+                                  {.extra_time = 30 * excess_delay(setup),
+                                   .has_fitting_timeouts = !unmet_timing(setup)});
        }},
   };
 }
@@ -287,6 +315,7 @@ ProtocolSpec spec() {
   ProtocolSpec spec{.name = "primary_backup",
                     .summary = "key-value store with primary, backups and failover"};
   spec.ends_by_progress = true;
+  spec.unmet_timing = unmet_timing;
   declare_options<wire::Options, option_specs>(spec);
   spec.objects_to = objects_to;
   spec.needs_server = needs_server;

@@ -22,6 +22,7 @@
 #include "sim/check/replicas/work_meter.h"
 #include "sim/run/defaults.h"
 #include "sim/run/options.h"
+#include "sim/run/plan/phases.h"
 #include "sim/run/recovery_check.h"
 #include "sim/run/scenario.pb.h"
 #include "sim/run/standard_checks.h"
@@ -134,7 +135,7 @@ Duration time_to_apply(const Setup& setup) {
 
 Duration settle_time(const Setup& setup) {
   if (setup.scenario == nullptr) return {};
-  return 1ms * VALUE_OR_DEFAULT(setup.scenario->limits(), settle_ms);
+  return seedbed::settle_time(*setup.scenario);
 }
 
 LivenessOptions liveness_options(const Setup& setup) {
@@ -509,6 +510,11 @@ std::string caption(const TraceEvent& event) {
   return {};
 }
 
+std::vector<ContinuationSpec> continuations() {
+  return {{"ReplicasAgree", "the leader's heartbeat timer (options.heartbeat_interval_ms)",
+           "AppendEntries"}};
+}
+
 }  // namespace
 
 ProtocolSpec spec() {
@@ -516,6 +522,7 @@ ProtocolSpec spec() {
   spec.name = "raft";
   spec.summary = "consensus: a replicated log under a key-value store";
   spec.ends_by_progress = true;
+  spec.continuations = continuations();
   declare_options<wire::Options, option_specs>(spec);
   spec.objects_to = objection_to;
   spec.unmet_timing = unmet_timing;

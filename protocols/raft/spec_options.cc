@@ -69,11 +69,10 @@ std::optional<Objection> objection_to(const Setup& setup) {
 
 std::optional<Objection> unmet_timing(const Setup& setup) {
   const auto& options = setup.options_as<wire::Options>();
-  if (options.heartbeat_interval_ms() >= options.election_timeout_ms()) {
-    return Objection{"options.election_timeout_ms",
-                     fmt::format("is {}, but must be above options.heartbeat_interval_ms = {}",
-                                 options.election_timeout_ms(), options.heartbeat_interval_ms())};
-  }
+  if (auto unmet = timeout_below_period(
+          {.option = "election_timeout_ms", .value_ms = options.election_timeout_ms()},
+          {.option = "heartbeat_interval_ms", .value_ms = options.heartbeat_interval_ms()}))
+    return unmet;
   // A command travels to the leader, and on to the followers, whose disks may be busy with a sync.
   const TimeoutNeed request{.option = "request_timeout_ms",
                             .value_ms = options.request_timeout_ms(),

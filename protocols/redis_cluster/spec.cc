@@ -14,6 +14,7 @@
 #include "protocols/redis_cluster/spec_workloads.h"
 #include "protocols/redis_cluster/words.h"
 #include "sim/run/options.h"
+#include "sim/run/progress/timing.h"
 #include "sim/run/standard_checks.h"
 
 namespace seedbed::redis_cluster {
@@ -218,12 +219,24 @@ std::optional<bool> is_master_from(const TraceEvent& event) {
   return std::nullopt;
 }
 
+// A client waits for a quarter of the timeout when it asks for the slots. A split vote costs
+// four timeouts.
+std::optional<Objection> unmet_timing(const Setup& setup) {
+  const auto& options = setup.options_as<wire::Options>();
+  return first_unfit_timeout(setup, {{.option = "node_timeout_ms",
+                                      .value_ms = options.node_timeout_ms(),
+                                      .round_trips = 8,
+                                      .syncs = 4,
+                                      .expiries = 4}});
+}
+
 }  // namespace
 
 ProtocolSpec spec() {
   ProtocolSpec spec{.name = "redis_cluster",
                     .summary = "hash slots, gossip, failover and asynchronous replication"};
   spec.ends_by_progress = true;
+  spec.unmet_timing = unmet_timing;
   declare_options<wire::Options, option_specs>(spec);
   spec.objects_to = objection_to;
   spec.workloads = {"register", "lookup", "append", "commands", "all_commands"};

@@ -26,8 +26,7 @@ wire::Order::Response Customer::settle(uint64_t operation, const std::string& in
   for (; retries.next(); retries.back_off()) {
     request.set_cancel(in_haste && env_.now() >= begun + kHaste);
     const NodeId asked = leader_.server();
-    const auto answer = round_trip_.call<wire::Order>(
-        env_, asked, request, {.least = kAnswerTime, .deadline = begun + timeout_});
+    const auto answer = env_.call_adaptive<wire::Order>(asked, request, retries.adaptive_timeout());
     if (answer && answer->fate() != wire::FATE_OPEN) return *answer;
     if (!answer) leader_.abandon(asked);
   }

@@ -6,7 +6,6 @@
 #include <vector>
 
 #include "protocols/parts/calls/leader.h"
-#include "protocols/parts/calls/round_trip.h"
 #include "protocols/saga/saga.pb.h"
 #include "sim/workload/client.h"
 #include "sim/world/env.h"
@@ -17,10 +16,7 @@ namespace seedbed::saga {
 class Customer {
  public:
   Customer(Env& env, std::vector<NodeId> orchestrators, Duration timeout)
-      : env_(env),
-        leader_(std::move(orchestrators)),
-        round_trip_(leader_.size()),
-        timeout_(timeout) {}
+      : env_(env), leader_(std::move(orchestrators)), timeout_(timeout) {}
 
   // Blocks. Starts the saga `operation` with `input`, and returns its outcome, or FATE_OPEN after
   // the timeout. With `in_haste`, cancels the saga if it is not decided soon.
@@ -29,7 +25,6 @@ class Customer {
  private:
   Env& env_;
   calls::PresumedLeader leader_;
-  calls::RoundTrip round_trip_;
   Duration timeout_;
 };
 

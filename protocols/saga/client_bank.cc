@@ -54,8 +54,7 @@ bool BankClient::read_at(const std::string& branch, const std::vector<std::strin
                });
   if (there.empty()) return true;
   const auto answer = services::call_until<services::wire::Read>(
-      env_, kReadJitter, {places_.services.at(branch), deadline, &round_trips_[branch]},
-      [&](uint64_t) {
+      env_, kReadJitter, {places_.services.at(branch), deadline}, [&](uint64_t) {
         services::wire::Read::Request request;
         for (const std::string& account : there) request.add_rows(account_row(account));
         return request;

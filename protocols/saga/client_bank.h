@@ -2,11 +2,9 @@
 // A read is therefore not a snapshot across branches.
 #pragma once
 
-#include <map>
 #include <string>
 #include <vector>
 
-#include "protocols/parts/calls/round_trip.h"
 #include "protocols/parts/shop/places.h"
 #include "protocols/saga/client.h"
 #include "sim/workload/client.h"
@@ -36,7 +34,6 @@ class BankClient final : public Client {
   Places places_;
   Duration timeout_;
   Customer customer_;
-  std::map<std::string, calls::RoundTrip> round_trips_;  // by branch
 };
 
 }  // namespace seedbed::saga

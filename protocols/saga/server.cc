@@ -138,8 +138,8 @@ void Server::ask(const Ask& ask) {
     const NodeId service = service_for(ask);
     const bool must = ask.undo || step.kind == StepKind::kRetriable;
     if (attempt > 1) env_.reached("saga.asked_again");
-    const auto response = round_trips_[service].call<services::wire::Perform>(
-        env_, service, request_for(ask, attempt), {.least = services::kAnswerTime});
+    const auto response = env_.call_adaptive<services::wire::Perform>(
+        service, request_for(ask, attempt), {.least = services::kAnswerTime});
     if (take_in(ask, response)) return;
     if (ask.undo && !options_.rules.insists()) return;
     if (must && env_.now() > begun + options_.operator_after) {

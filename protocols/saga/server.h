@@ -14,7 +14,6 @@
 #include <string>
 #include <string_view>
 
-#include "protocols/parts/calls/round_trip.h"
 #include "protocols/parts/machine/machine_log.h"
 #include "protocols/parts/services/service.h"
 #include "protocols/parts/shop/definition.h"
@@ -71,8 +70,7 @@ class Server final : public Process {
   ServerOptions options_;
   machine::MachineLog log_;
   Orchestrator orchestrator_;
-  std::map<NodeId, calls::RoundTrip> round_trips_;  // by service
-  std::map<SagaId, Saga> shown_sagas_;              // as last reported to the page's picture
+  std::map<SagaId, Saga> shown_sagas_;  // as last reported to the page's picture
 };
 
 }  // namespace seedbed::saga

@@ -88,6 +88,12 @@ std::vector<ProbeSpec> probes() {
   return probes;
 }
 
+std::vector<ContinuationSpec> continuations() {
+  return {{"AllEnd",
+           "the retries of the orchestrator, or of a service's outbox, also after recovery",
+           "Perform"}};
+}
+
 }  // namespace
 
 const wire::Options& options_of(const Setup& setup) { return setup.options_as<wire::Options>(); }
@@ -126,6 +132,7 @@ std::unique_ptr<Process> make_service(Env& env, const Setup& setup, services::Ac
 ProtocolSpec orchestrated(std::string name, std::string summary) {
   ProtocolSpec spec{.name = std::move(name), .summary = std::move(summary)};
   spec.ends_by_progress = true;
+  spec.continuations = continuations();
   spec.unmet_timing = unmet_timing;
   declare_options<wire::Options, option_specs>(spec);
   spec.survives = survives;

@@ -12,6 +12,7 @@
 #include "protocols/sessions/words.h"
 #include "sim/run/defaults.h"
 #include "sim/run/options.h"
+#include "sim/run/progress/timing.h"
 #include "sim/run/standard_checks.h"
 
 namespace seedbed::sessions {
@@ -126,10 +127,23 @@ std::vector<WeaknessSpec> weaknesses() {
            {}}};
 }
 
+// A request reads the store and writes to it.
+std::optional<Objection> unmet_timing(const Setup& setup) {
+  const auto& options = setup.options_as<wire::Options>();
+  return first_unfit_timeout(setup, {{.option = "timeout_ms",
+                                      .value_ms = options.timeout_ms(),
+                                      .round_trips = 10,
+                                      .syncs = 4,
+                                      .expiries = 1}});
+}
+
 }  // namespace
 
 ProtocolSpec spec() {
   ProtocolSpec spec{.name = "sessions", .summary = "logins, in sealed tokens or in any store"};
+  spec.ends_by_progress = true;
+  spec.unmet_timing = unmet_timing;
+  spec.clock_bound_needs_deadlines = true;
   declare_options<wire::Options, option_specs>(spec);
   spec.objects_to = objects_to;
   spec.workloads = {"sessions", "revocations"};

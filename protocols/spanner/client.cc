@@ -18,10 +18,12 @@ class SpannerClient final : public Client {
     const bool is_read_only = ranges::is_read_only(what);
     const NodeTime begun = session_.env.now();
     bool is_single_group = true;
-    return ranges::attempt(session_.env, {}, what, operation, [&](NodeTime deadline) {
-      return is_read_only ? begin_read_only(session_, is_single_group, deadline)
-                          : begin_read_write(session_, begun, deadline);
-    });
+    return ranges::attempt(session_.env, {.timeout = session_.options.timeout}, what, operation,
+                           [&](NodeTime deadline) {
+                             return is_read_only
+                                        ? begin_read_only(session_, is_single_group, deadline)
+                                        : begin_read_write(session_, begun, deadline);
+                           });
   }
   bool retries_are_safe() const override { return true; }
 

@@ -23,6 +23,7 @@ struct ClientOptions {
   // timestamp up to `past` earlier. Only the checks use the result.
   uint64_t past_reads_percent = 0;
   Duration past{};
+  Duration timeout = 1500ms;  // of an attempt, which may run several transactions
 };
 
 std::unique_ptr<Client> make_client(Env& env, const ClientOptions& options);

@@ -19,8 +19,8 @@ std::optional<wire::SnapshotRead::Response> ask_any_replica(
     Session& session, GroupId group, const wire::SnapshotRead::Request& request) {
   const std::vector<NodeId> members = session.options.layout.members_of(group);
   const NodeId replica = members[session.env.random(kReadChoice, members.size())];
-  auto response =
-      session.router.env_of(group).call<wire::SnapshotRead>(replica, request, kReplicaTimeout);
+  auto response = session.router.env_of(group).call_adaptive<wire::SnapshotRead>(
+      replica, request, {.least = kReplicaTimeout});
   if (!response || !response->served() || response->status() == wire::PENDING) return std::nullopt;
   return *std::move(response);
 }

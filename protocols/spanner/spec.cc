@@ -14,6 +14,7 @@
 #include "protocols/spanner/spanserver.h"
 #include "protocols/spanner/words.h"
 #include "sim/run/options.h"
+#include "sim/run/progress/timing.h"
 #include "sim/run/scenario.pb.h"
 #include "sim/run/standard_checks.h"
 
@@ -125,7 +126,8 @@ std::unique_ptr<Client> make_own_client(Env& env, const Setup& setup) {
             .keep_alive_interval = milliseconds(options.transaction_timeout_ms()) / 4,
             .follower_reads_percent = static_cast<uint64_t>(options.follower_reads_percent()),
             .past_reads_percent = static_cast<uint64_t>(options.past_reads_percent()),
-            .past = 2 * milliseconds(options.retention_ms())});
+            .past = 2 * milliseconds(options.retention_ms()),
+            .timeout = ranges::attempt_timeout(setup)});
 }
 
 // A server needs answers from more masters than may lie before it starts its replicas.
@@ -161,8 +163,9 @@ CheckSpec abort_check(std::string name, std::string promise,
 // A group may need an election, the end of the old lease, a timeout and the next MinNextTS().
 std::unique_ptr<Checker> make_liveness_check(const Setup& setup) {
   const wire::Options& options = options_of(setup);
-  const Duration bound = 2s + milliseconds(options.lease_ms() + options.transaction_timeout_ms() +
-                                           options.min_next_ts_ms());
+  const Duration bound = 2s + 20 * excess_delay(setup) +
+                         milliseconds(options.lease_ms() + options.transaction_timeout_ms() +
+                                      options.min_next_ts_ms());
   return make_advances(ranges::ledger_of(setup, watch), bound, setup.clients);
 }
 
@@ -233,12 +236,31 @@ std::vector<ProbeSpec> probes() {
   return all;
 }
 
+// A lease is renewed through the log, and a transaction must finish both phases of its commit.
+std::optional<Objection> unmet_timing(const Setup& setup) {
+  const auto& options = setup.options_as<wire::Options>();
+  return first_unfit_timeout(setup, {{.option = "lease_ms",
+                                      .value_ms = options.lease_ms(),
+                                      .round_trips = 6,
+                                      .syncs = 4,
+                                      .expiries = 1},
+                                     {.option = "transaction_timeout_ms",
+                                      .value_ms = options.transaction_timeout_ms(),
+                                      .round_trips = 8,
+                                      .syncs = 4},
+                                     {.option = "retention_ms",
+                                      .value_ms = options.retention_ms(),
+                                      .round_trips = 6,
+                                      .syncs = 2}});
+}
+
 }  // namespace
 
 ProtocolSpec spec() {
   ProtocolSpec spec{.name = "spanner",
                     .summary = "transactions ordered by TrueTime and commit wait"};
   spec.ends_by_progress = true;
+  spec.unmet_timing = unmet_timing;
   declare_options<wire::Options, option_specs>(spec);
   spec.objects_to = objects_to;
   spec.workloads = {"bank",        "books",     "foreign_keys", "orders",

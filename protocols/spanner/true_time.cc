@@ -125,7 +125,8 @@ bool TrueTime::poll() {
 // The master read its clock at some time during the call.
 std::optional<TrueTime::Sample> TrueTime::ask(NodeId master) {
   const NodeTime sent = env_.now();
-  const auto response = env_.call<wire::GetTime>(master, wire::GetTime::Request(), kMasterTimeout);
+  const auto response = env_.call_adaptive<wire::GetTime>(master, wire::GetTime::Request(),
+                                                          {.least = kMasterTimeout});
   if (!response) return std::nullopt;
   const NodeTime received = env_.now();
   const Duration round_trip = received - sent + drift_during(received - sent);

@@ -20,7 +20,7 @@ Result<typename Rpc::Response> Session::ask_edge(const Operation& what) {
   typename Rpc::Request request;
   request.set_post(what.key);
   const NodeId server = edge_.server();
-  auto response = env_.call<Rpc>(server, request, kClientTimeout);
+  auto response = env_.call_adaptive<Rpc>(server, request, {.least = kClientTimeout});
   if (!response) edge_.abandon(server);
   return response;
 }
@@ -75,7 +75,8 @@ Response Session::read_pages(const Operation& what) {
   Listing listing;
   for (size_t page = 0; std::cmp_less(page, what.amount) && !listing.is_whole; ++page) {
     if (page > 0) env_.sleep(kScrollPause);
-    const auto response = env_.call<wire::ReadPage>(home, request, kClientTimeout);
+    const auto response =
+        env_.call_adaptive<wire::ReadPage>(home, request, {.least = kClientTimeout});
     if (!response || !response->has_page()) return Response::fail("the feed's home has no answer");
     for (const wire::Page::Item& item : response->page().items()) {
       listing.items.push_back({.id = item.id(), .name = item.name(), .page = page});
@@ -92,7 +93,7 @@ Response Session::add_like(const Operation& what, uint64_t operation) {
   request.set_post(what.key);
   *request.mutable_origin() = origin_of(operation);
   const NodeId server = config_.servers[(number(env_.self()) + operation) % config_.servers.size()];
-  const auto response = env_.call<wire::Like>(server, request, kClientTimeout);
+  const auto response = env_.call_adaptive<wire::Like>(server, request, {.least = kClientTimeout});
   return response && response->counted() ? Response::done()
                                          : Response::info("the like was not acknowledged");
 }

@@ -69,7 +69,7 @@ void FanOut::deliver(const std::vector<Notice>& notices) {
   if (const uint64_t delay = env_.buggify(kSlowWorker, 8)) env_.sleep(4ms * (1 << delay));
   for (const auto& request : requests) {
     (void)calls::retry(env_, kPolicy, calls::kNoDeadline, [&](Duration timeout) {
-      return env_.call<wire::Deliver>(request.first, request.second, timeout);
+      return env_.call_adaptive<wire::Deliver>(request.first, request.second, {.least = timeout});
     });
   }
   for (const Notice& notice : notices) announce(notice);

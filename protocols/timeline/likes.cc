@@ -131,7 +131,7 @@ void Likes::send_changes(NodeId peer) {
     wire::MergeLikes::Request request;
     request.set_counters(Codec::encode(states));
     (void)calls::retry(env_, kPolicy, calls::kNoDeadline, [&](Duration timeout) {
-      return env_.call<wire::MergeLikes>(peer, request, timeout);
+      return env_.call_adaptive<wire::MergeLikes>(peer, request, {.least = timeout});
     });
   }
 }

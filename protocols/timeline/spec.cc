@@ -17,6 +17,7 @@
 #include "sim/run/components/components.h"
 #include "sim/run/defaults.h"
 #include "sim/run/options.h"
+#include "sim/run/progress/timing.h"
 #include "sim/run/standard_checks.h"
 
 namespace seedbed::timeline {
@@ -82,7 +83,7 @@ std::optional<Objection> objects_to(const Setup& setup) {
 
 // Allows for elections, and for the expiry of a broker and a worker.
 Duration quiet_time(const Setup& setup) {
-  const Duration own = 2s + config_of(setup).poll_interval;
+  const Duration own = 2s + 40 * excess_delay(setup) + config_of(setup).poll_interval;
   const event_log::wire::Options* log = log_options(setup);
   return log == nullptr ? own : own + 1ms * (log->group_timeout_ms() + log->session_timeout_ms());
 }
@@ -99,7 +100,7 @@ Tolerance survives(const Setup& setup) {
 std::unique_ptr<Process> make_server(Env& env, const Setup& setup) {
   Config config = config_of(setup);
   raft::GroupOptions group =
-      raft::group_options(setup, setup.servers, replicated::kElectionTimeout);
+      raft::group_options(setup, setup.servers, replicated::election_timeout_for(setup));
   group.snapshot_entries = config.snapshot_entries;
   return std::make_unique<Server>(env, std::move(config), group,
                                   std::make_unique<ComponentClient>(env, setup));
@@ -119,8 +120,9 @@ std::unique_ptr<Workload> make_social(Env& env, const Setup& setup, uint64_t ope
 std::vector<CheckSpec> checks_of_timelines() {
   const auto check = [](std::string_view name, std::string promise) {
     const auto make = [name](const Setup& setup) {
-      return make_audit_check(name,
-                              setup.views->get<TimelineAudit>(config_of(setup), quiet_time(setup)));
+      const auto audit = setup.views->get<TimelineAudit>(config_of(setup), quiet_time(setup));
+      if (name == kComplete) add_meter(name, *audit, *setup.views);
+      return make_audit_check(name, audit);
     };
     return CheckSpec{std::string(name), std::move(promise), Evidence::kWorld, make};
   };

@@ -12,7 +12,7 @@
 namespace seedbed::two_phase_commit {
 
 using calls::kNoDeadline;
-// The shortest timeout of one attempt.
+// For one attempt.
 inline constexpr Duration kAnswerTime = 120ms;
 
 struct Repetition {
@@ -33,7 +33,8 @@ Result<typename Rpc::Response> call_until(Env& env, Directory& directory, const 
                              .longest_jitter = repetition.longest_pause,
                              .site = &jitter};
   for (calls::Retries retries(env, policy, deadline); retries.next();) {
-    auto answer = directory.call<Rpc>(to, make_request(), kAnswerTime, deadline);
+    auto answer =
+        directory.call<Rpc>(to, make_request(), kAnswerTime, retries.adaptive_timeout().most);
     if (answer) return answer;
     // A leader that refuses has already delayed the request (await_original).
     const bool was_held = answer.error() == Error::kUnavailable && directory.roles().are_groups();

@@ -156,8 +156,8 @@ Result<wire::Begin::Response> TwoPhaseCommitClient::begin(int64_t begun, NodeTim
   for (calls::Retries retries(env_, kRetryPolicy, deadline);; retries.back_off()) {
     request.set_attempt(++attempts_);
     if (!retries.next()) return Error::kTimeout;
-    auto answer =
-        directory_.call<wire::Begin>(coordinators()[asked_], request, kAnswerTime, deadline);
+    auto answer = directory_.call<wire::Begin>(coordinators()[asked_], request, kAnswerTime,
+                                               retries.adaptive_timeout().most);
     if (answer) return answer;
     asked_ = (asked_ + 1) % coordinators().size();
   }

@@ -4,10 +4,8 @@
 //   directory.call<wire::Inquire>(id.coordinator, inquiry, kAnswerTime)
 #pragma once
 
-#include <algorithm>
 #include <utility>
 
-#include "protocols/parts/calls/round_trip.h"
 #include "protocols/two_phase_commit/roles.h"
 #include "sim/core/hash_map.h"
 #include "sim/world/env.h"
@@ -23,19 +21,16 @@ class Directory {
   // Blocks. Calls the member that is believed to lead the group of `server`. Followers are silent,
   // so after a timeout the next member is believed. A member that answered the previous call gets
   // a second chance: a leader is also silent while a request waits for a lock. A refusal
-  // counts as an answer, because only a leader refuses. `timeout` is a minimum, which a long round
-  // trip raises (protocols/parts/calls/round_trip.h). The call ends at `deadline` in any case.
+  // counts as an answer, because only a leader refuses. A long round trip raises `timeout`, but
+  // the call never takes more than `longest`.
   template <class Rpc>
   Result<typename Rpc::Response> call(NodeId server, typename Rpc::Request request,
-                                      Duration timeout, NodeTime deadline = calls::kNoDeadline) {
+                                      Duration timeout, Duration longest = Duration::max()) {
     Group& group = groups_[server];
-    if (group.members.empty()) {
-      group.members = roles_.members(server);
-      group.round_trip = calls::RoundTrip(group.members.size());
-    }
+    if (group.members.empty()) group.members = roles_.members(server);
     const size_t believed = group.leader;
-    auto answer = group.round_trip.call<Rpc>(env_, group.members[believed], std::move(request),
-                                             {.least = timeout, .deadline = deadline});
+    auto answer = env_.call_adaptive<Rpc>(group.members[believed], std::move(request),
+                                          {.least = timeout, .most = longest});
     if (answer || answer.error() == Error::kUnavailable) {
       group.leader = believed;
       group.answered = true;
@@ -46,17 +41,16 @@ class Directory {
   }
 
   // Blocks. The same, but of all members, one after the other, until one answers. Each has that
-  // long, or up to `longest` if the round trip asks for it.
+  // long.
   template <class Rpc>
   Result<typename Rpc::Response> call_any(NodeId server, const typename Rpc::Request& request,
-                                          Duration timeout, Duration longest = {}) {
+                                          Duration timeout) {
     const size_t members = roles_.members(server).size();
     const size_t calls = members > 1 && groups_[server].answered ? members + 1 : members;
-    const auto ask = [&] {
-      return call<Rpc>(server, request, timeout, env_.now() + std::max(timeout, longest));
-    };
-    auto answer = ask();
-    for (size_t asked = 1; !answer && asked < calls; ++asked) answer = ask();
+    auto answer = call<Rpc>(server, request, timeout);
+    for (size_t asked = 1; !answer && asked < calls; ++asked) {
+      answer = call<Rpc>(server, request, timeout);
+    }
     return answer;
   }
 
@@ -65,7 +59,6 @@ class Directory {
     std::vector<NodeId> members;
     size_t leader = 0;      // which of them is believed to lead
     bool answered = false;  // true if that member answered the last call that ended
-    calls::RoundTrip round_trip;
   };
 
   Env& env_;

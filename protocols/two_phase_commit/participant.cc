@@ -446,10 +446,7 @@ void Participant::await_decision(const TxnId& id) {
 wire::Outcome Participant::find_out(const TxnId& id) {
   wire::Inquire::Request inquiry;
   to_wire(id, inquiry.mutable_id());
-  // The coordinator is probably down, so a longer timeout would only delay asking the peers.
-  const Duration longest = std::max(kAnswerTime, options_.inquire_after * 4 / 5);
-  const auto answer =
-      directory_.call_any<wire::Inquire>(id.coordinator, inquiry, kAnswerTime, longest);
+  const auto answer = directory_.call_any<wire::Inquire>(id.coordinator, inquiry, kAnswerTime);
   if (answer) return answer->outcome();
   const auto doubt = state_.in_doubt.find(id);
   if (doubt == state_.in_doubt.end()) return wire::OUTCOME_UNKNOWN;
@@ -458,8 +455,7 @@ wire::Outcome Participant::find_out(const TxnId& id) {
     if (peer == options_.self) continue;
     wire::AskPeer::Request question;
     to_wire(id, question.mutable_id());
-    const auto told =
-        directory_.call<wire::AskPeer>(peer, question, kAnswerTime, env_.now() + longest);
+    const auto told = directory_.call<wire::AskPeer>(peer, question, kAnswerTime);
     if (!state_.in_doubt.contains(id)) return wire::OUTCOME_UNKNOWN;
     if (!told || told->outcome() == wire::OUTCOME_UNKNOWN) continue;
     env_.reached("two_phase_commit.settled_by_peer");

@@ -91,7 +91,6 @@ std::optional<Objection> unmet_timing(const Setup& setup) {
   std::vector<TimeoutNeed> needs{
       need("vote_wait_ms", options.vote_wait_ms(), 2, 2),
       need("lock_wait_ms", options.lock_wait_ms(), 1, 0),
-      need("inquire_after_ms", options.inquire_after_ms(), 1, 0),
       need("idle_ms", options.idle_ms(), 2 * participants, 0),
       need("request_timeout_ms", options.request_timeout_ms(), 2 * (participants + 2), 4)};
   if (roles.are_groups()) needs.push_back(election_timeout(options.election_timeout_ms()));
@@ -204,10 +203,11 @@ std::unique_ptr<Checker> ac4_for(const Setup& setup) {
 std::unique_ptr<Checker> cleanup_for(const Setup& setup) {
   const wire::Options& options = options_of(setup);
   if (!options.strict_liveness()) return nullptr;
+  const Duration logging = 8 * excess_delay(setup);
   // A participant looks for idle transactions every inquire_after_ms.
   return make_cleanup(ledger_of(setup),
-                      {.idle = ms(options.idle_ms()) + ms(options.inquire_after_ms()),
-                       .open = open_limit(options)});
+                      {.idle = ms(options.idle_ms()) + ms(options.inquire_after_ms()) + logging,
+                       .open = open_limit(options) + logging});
 }
 
 // Those that name what is wrong come before those that see what comes of it.
@@ -335,12 +335,20 @@ std::string caption(const TraceEvent& event) {
   return {};
 }
 
+std::vector<ContinuationSpec> continuations() {
+  return {
+      {"AC5", "the participant's inquiry timer (options.inquire_after_ms)", "Inquire"},
+      {"AC5", "the coordinator's retries of its decision, also after recovery", "Decide"},
+      {"Cleanup", "the coordinator's abort, or the timers options.open_ms and idle_ms", "Decide"}};
+}
+
 }  // namespace
 
 ProtocolSpec spec() {
   ProtocolSpec spec{.name = "two_phase_commit",
                     .summary = "atomic commit across participants, with locks and logs"};
   spec.ends_by_progress = true;
+  spec.continuations = continuations();
   spec.unmet_timing = unmet_timing;
   declare_options<wire::Options, option_specs>(spec);
   spec.objects_to = objection_to;

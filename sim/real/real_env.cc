@@ -115,6 +115,14 @@ Result<SealedMessage> RealEnv::call_sealed(NodeId to, SealedMessage request, Dur
   return node_.call(to, envelope_of(Envelope::REQUEST, request), timeout);
 }
 
+Result<SealedMessage> RealEnv::call_sealed_adaptive(NodeId to, SealedMessage request,
+                                                    const AdaptiveTimeout& timeout,
+                                                    Label /*label*/) {
+  require_open();
+  require_task(scheduler());
+  return node_.call_adaptive(to, envelope_of(Envelope::REQUEST, request), timeout);
+}
+
 void RealEnv::handle(const MessageType& type, Handler handler) {
   require_open();
   const bool added = listeners_.emplace(type.name, Listener{&type, std::move(handler)}).second;

@@ -64,6 +64,8 @@ class RealEnv final : public Env {
   void serve_sealed(const MessageType& type, size_t concurrency, Server server) override;
   Result<SealedMessage> call_sealed(NodeId to, SealedMessage request, Duration timeout,
                                     Label label) override;
+  Result<SealedMessage> call_sealed_adaptive(NodeId to, SealedMessage request,
+                                             const AdaptiveTimeout& timeout, Label label) override;
 
  private:
   struct Listener {

@@ -87,6 +87,22 @@ Result<SealedMessage> RealNode::call(NodeId to, Envelope request, Duration timeo
   return std::move(call.result);
 }
 
+Result<SealedMessage> RealNode::call_adaptive(NodeId to, Envelope request,
+                                              const AdaptiveTimeout& timeout) {
+  const RoundTrips::Call measured{.number = last_call_ + 1,
+                                  .route = {to, hash_bytes(request.type())},
+                                  .least = timeout.least,
+                                  .sent = now()};
+  Result<SealedMessage> answer =
+      call(to, std::move(request), std::min(round_trips_.timeout(measured), timeout.most));
+  if (answer || answer.error() != Error::kTimeout) {
+    round_trips_.note_answer(measured, now());
+  } else {
+    round_trips_.note_timeout(measured);
+  }
+  return answer;
+}
+
 bool RealNode::deliver(NodeId from, const Envelope& envelope) {
   switch (envelope.role()) {
     case Envelope::ONE_WAY:
@@ -102,7 +118,10 @@ bool RealNode::deliver(NodeId from, const Envelope& envelope) {
 
 bool RealNode::complete_call(NodeId from, const Envelope& answer) {
   const auto found = calls_.find(answer.call());
-  if (found == calls_.end()) return true;  // it has timed out
+  if (found == calls_.end()) {  // it has timed out
+    round_trips_.note_late_answer(answer.call(), now());
+    return true;
+  }
   PendingCall& call = *found->second;
   if (call.to != from || !call.answered.waiting()) return true;
   if (answer.role() == Envelope::REFUSAL) {

@@ -22,6 +22,7 @@
 #include "sim/real/real_disk.h"
 #include "sim/real/real_env.h"
 #include "sim/real/transport.h"
+#include "sim/world/links/round_trips.h"
 
 namespace seedbed::real {
 
@@ -66,6 +67,8 @@ class RealNode {
   RealEnv& env(std::string_view path);
   // Blocks, as Env::call() does.
   Result<SealedMessage> call(NodeId to, Envelope request, Duration timeout);
+  // Blocks, as Env::call_adaptive() does.
+  Result<SealedMessage> call_adaptive(NodeId to, Envelope request, const AdaptiveTimeout& timeout);
   // Blocks, as Env::stop_component() does.
   void stop_component(const ComponentName& name);
   void fail_stop(std::string_view why);
@@ -87,6 +90,7 @@ class RealNode {
   std::map<uint64_t, PendingCall*> calls_;      // by their numbers
   // Begins at random, so that an answer to an earlier process matches no call of this one.
   uint64_t last_call_;
+  RoundTrips round_trips_;
   std::map<std::string_view, MessageType> response_types_;  // by name
   std::unique_ptr<RealDisk> disk_;
   std::unique_ptr<Transport> transport_;

@@ -19,6 +19,7 @@
 #include "sim/report/logs/lost_changes.h"
 #include "sim/report/logs/node_logs.h"
 #include "sim/report/logs/stalled_threads.h"
+#include "sim/report/origin/stopped_work.h"
 #include "sim/report/origin/trail.h"
 #include "sim/report/scene.h"
 #include "sim/report/sections.h"
@@ -293,6 +294,20 @@ void waiting_servers(Page& page, const ReportInput& input, const Ink& ink) {
                    server.waits[i] + (more == 0 ? "" : fmt::format(" (and {} more)", more)));
     }
   }
+}
+
+// The packets of a real server say too little about its work.
+void where_work_stopped(Page& page, const ReportInput& input, const CheckResult* check,
+                        const Ink& ink) {
+  if (input.result.verdict != Verdict::kLiveness || subject_of(input.protocol).has_own_io) return;
+  const std::optional<StoppedWork> work = stopped_work(input, check);
+  if (!work) return;
+  page.blank();
+  page.line("  " + ink.bold(fmt::format("Where the work {} stopped", cut(work->item, 24))));
+  page.hanging("    Last step: ", work->last_step);
+  for (const std::string& one : work->continuations) page.hanging("    Should continue: ", one);
+  for (const std::string& one : work->repetitions) page.hanging("    Repeated since: ", one);
+  if (work->repetitions.empty()) page.line("    Repeated since: nothing");
 }
 
 // Of work that never ended, and has a name.
@@ -623,9 +638,11 @@ std::string render_failure(const ReportInput& whole, const ReportStyle& style) {
   explanation(page, input, decided);
   if (input.small != nullptr) {
     other_findings(page, input.result, decided);
+    where_work_stopped(page, input, decided, Ink(style.colour));
     waiting_servers(page, input, Ink(style.colour));
     small_run(page, ComponentFocus(*input.small).input(), style);
   } else {
+    where_work_stopped(page, input, decided, Ink(style.colour));
     waiting_servers(page, input, Ink(style.colour));
     story(page, input, decided, style);
   }

@@ -47,7 +47,8 @@ constexpr const char* kDefaults = R"(
     buggify_fires_percent: 25
   }
   limits {
-    progress_ms: 10000 settle_ms: 2000 events: 20000000 memory_mib: 1024 setup_ms: 120000
+    progress_ms: 10000 settle_ms: 2000 min_settle_ms: 2000
+    events: 20000000 memory_mib: 1024 setup_ms: 120000
     look_again_ms: 600000
   }
   role { count: 1 }

@@ -138,6 +138,14 @@ struct ProbeSpec {
   bool qualifies_verdict = false;  // where it is reached, reports say so right below the verdict
 };
 
+// A timer or a recovery that continues work which has stopped. Reports of no progress name it, and
+// say whether it has acted.
+struct ContinuationSpec {
+  std::string check;      // that fails if the work stays undone
+  std::string mechanism;  // "the inquiry timer of a participant (options.inquire_after_ms)"
+  std::string message;    // that it sends, as diagrams call it: "Inquire"
+};
+
 // A machine beside the servers that they can ask, such as a database. It neither crashes nor is cut
 // off; its messages can be lost like all others.
 struct ServiceSpec {
@@ -272,6 +280,10 @@ struct ProtocolSpec {
   // Names a timeout that the design needs to be longer than the scenario's network or disks allow.
   // Such a scenario runs, but missing progress is then a broken assumption. May be empty.
   std::function<std::optional<Objection>(const Setup& setup)> unmet_timing = {};
+  // Its bound on the difference between clocks follows from the deadlines of the run. If clocks
+  // drift, progress therefore extends no deadline.
+  bool clock_bound_needs_deadlines = false;
+  std::vector<ContinuationSpec> continuations = {};
 };
 
 // Its default options; an empty message if it has none.

@@ -83,6 +83,7 @@ void validate_network(const run::Network& network, const Validator& check) {
   check.within("network.latency_min_us", network.latency_min_us(), 0, kMinute);
   check.within("network.latency_mean_us", network.latency_mean_us(), 0, kMinute);
   check.within("network.latency_max_us", network.latency_max_us(), 0, kMinute);
+  check.within("network.zone_round_trip_ms", network.zone_round_trip_ms(), 0, kMinute / 1000);
   check.within("network.queue_bytes", network.queue_bytes(), 0, 1 << 30);
 }
 
@@ -245,6 +246,7 @@ void validate_availability(const Scenario& scenario, const Validator& check) {
   check.within("availability.recovery_ms", promise.recovery_ms(), 0, kDay);
   check.within("availability.latency_ms", promise.latency_ms(), 1, kDay);
   check.within("availability.degraded_latency_ms", promise.degraded_latency_ms(), 0, kDay);
+  check.within("availability.concurrent_latency_ms", promise.concurrent_latency_ms(), 0, kDay);
   check.within("availability.planned_pause_ms", promise.planned_pause_ms(), 0, kDay);
   check.within("availability.samples", promise.samples(), 0, 10'000);
 }
@@ -319,6 +321,7 @@ void validate_fields(const Scenario& scenario, const PlaceOfField& place_of) {
     check.fail("limits.early_final_ms", "limits.early_final_ms needs 'protocol: \"servers\"'");
   check.within("limits.look_again_ms", data.limits().look_again_ms(), 0, kDay);
   check.within("limits.settle_ms", data.limits().settle_ms(), 0, kDay);
+  check.within("limits.min_settle_ms", data.limits().min_settle_ms(), 0, kDay);
   if (data.limits().has_events()) {
     check.within("limits.events", data.limits().events(), 1, int64_t{1} << 50);
   }
@@ -343,6 +346,10 @@ std::vector<Doubt> doubts_about(const Scenario& scenario) {
                      end, begin)});
   }
   const run::Network& network = data.network();
+  if (network.zone_round_trip_ms() > 0 && data.zones() < 2) {
+    doubts.push_back({"network.zone_round_trip_ms",
+                      "network.zone_round_trip_ms has no effect unless zones is at least 2"});
+  }
   if (network.has_latency_max_us() &&
       network.latency_max_us() < VALUE_OR_DEFAULT(network, latency_mean_us)) {
     doubts.push_back(

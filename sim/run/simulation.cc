@@ -107,7 +107,9 @@ WorldOptions world_options(const run::Scenario& data) {
                       .deliver_corrupt = network.deliver_corrupt(),
                       .queue_bytes = static_cast<uint64_t>(VALUE_OR_DEFAULT(network, queue_bytes)),
                       .serialize = network.serialize(),
-                      .rates = rates_of(data, FaultGroup::kNetwork)}};
+                      .rates = rates_of(data, FaultGroup::kNetwork),
+                      .zones = static_cast<uint32_t>(VALUE_OR_DEFAULT(data, zones)),
+                      .between_zones = ms(network.zone_round_trip_ms()) / 2}};
 }
 
 DiskOptions disk_options(const run::Scenario& data) {
@@ -344,8 +346,10 @@ void Simulation::add_clients() {
     ClientPlan plan = plan_of_client(scenario_, role);
     plan.kept = kept_operations(role.name);
     if (scenario_.data.availability().samples() > 0) {
-      plan.await_sample = [samples = setup_.views->get<LatencySamples>(&scheduler_), id = role.id] {
-        samples->await_turn(id);
+      const auto samples = setup_.views->get<LatencySamples>(&scheduler_);
+      plan.await_sample = [samples, id = role.id] { samples->await_turn(id); };
+      plan.await_keys = [samples, id = role.id](const Operation& sample) {
+        samples->await_keys(id, sample);
       };
     }
     world_.add_node({.name = role.name,

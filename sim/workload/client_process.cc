@@ -108,6 +108,7 @@ void ClientProcess::perform(uint64_t number) {
   const bool is_after_faults = env_.now() >= plan_.faults_end;
   progress_.asked_after_faults |= is_after_faults;
   const Operation operation = workload_->next(number);
+  if (is_sampling_ && plan_.await_keys) plan_.await_keys(operation);
   EventStream& stream = env_.scheduler().stream();
   std::string prefixed;
   if (!plan_.event_prefix.empty()) prefixed = plan_.event_prefix + operation.function;

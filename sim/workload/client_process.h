@@ -55,6 +55,8 @@ struct ClientPlan {
   // Internal; may be empty. A client that is done calls it, performs one more operation whenever it
   // returns, and calls it again. Blocks.
   std::function<void()> await_sample = {};
+  // Internal; may be empty. Blocks until no other client's sample uses a key of this one.
+  std::function<void(const Operation& sample)> await_keys = {};
 };
 
 class ClientProcess final : public Process {

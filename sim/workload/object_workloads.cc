@@ -2,10 +2,12 @@
 #include <fmt/format.h>
 
 #include <array>
+#include <bit>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "sim/core/random.h"
 #include "sim/workload/keyed_workload.h"
@@ -80,7 +82,7 @@ class ObjectsWorkload : public KeyedWorkload {
   Operation next_of(std::string_view type, const std::string& name, uint64_t number) {
     std::string object = fmt::format("{}:{}", type, name);
     if (percent(number) < 25) return Operation::read(std::move(object));
-    if (type == "map") return change_field(number, std::move(object));
+    if (type == "map") return change_field(number, object);
     if (type == "cart") return change_article(number, std::move(object));
     if (type == "text") return edit(number, std::move(object));
     return change(number, type, std::move(object));
@@ -134,16 +136,26 @@ class ObjectsWorkload : public KeyedWorkload {
     return operation;
   }
 
-  Operation change_field(uint64_t number, std::string map) {
+  // The maps within `map` that lead to the operation's field, the outermost first. Maps nest to any
+  // depth, and each further level is half as likely.
+  std::vector<std::string> nested_maps(uint64_t number, std::string map,
+                                       const std::string& name) const {
+    if (!is_odd(number, Part::kDepth)) return {};
+    std::vector<std::string> maps(1 + std::countr_one(odd_bits(number, Part::kDepth) / 100));
+    for (std::string& nested : maps) nested = map.append("/map:").append(name);
+    return maps;
+  }
+
+  Operation change_field(uint64_t number, const std::string& map) {
     const std::string type = perhaps_odd(kFieldTypes[draw(kShop, number, kFieldTypes.size())],
                                          kOddFieldTypes, number, Part::kShape);
     const std::string name = perhaps_odd("field", kOddFieldNames, number, Part::kField);
-    const bool is_nested = is_odd(number, Part::kDepth);
-    if (is_nested) map += "/map:" + name;
-    const std::string field = fmt::format("{}/{}:{}", map, type, name);
+    const std::vector<std::string> maps = nested_maps(number, map, name);
+    const std::string field = fmt::format("{}/{}:{}", maps.empty() ? map : maps.back(), type, name);
     const uint64_t what = draw(kSteps, number, 100);
     if (what >= 30) return change(number, type, field);
-    Operation removal = Operation::erase(is_nested && what < 15 ? map : field);
+    Operation removal =
+        Operation::erase(!maps.empty() && what < 15 ? maps[what % maps.size()] : field);
     if (!odd().is_on()) return removal;
     return remove_before(std::move(removal), change(number, type, field));
   }

@@ -1,5 +1,6 @@
 #include "sim/world/env.h"
 
+#include <algorithm>
 #include <stdexcept>
 
 #include "sim/core/asides.h"
@@ -15,6 +16,11 @@ void Env::log(std::string_view text) {
 
 void Env::near_miss(ProbeName name, uint64_t distance) {
   if (Asides* listener = Asides::listener()) listener->on_near_miss(self(), name.hash(), distance);
+}
+
+Result<SealedMessage> Env::call_sealed_adaptive(NodeId to, SealedMessage request,
+                                                const AdaptiveTimeout& timeout, Label label) {
+  return call_sealed(to, std::move(request), std::min(timeout.least, timeout.most), label);
 }
 
 // Not pure virtual, so that implementations of Env without components keep compiling.

@@ -51,6 +51,12 @@ class ProbeName {
   uint64_t hash_;
 };
 
+// The bounds of a timeout that follows the round trip.
+struct AdaptiveTimeout {
+  Duration least{};                 // suits a fast network and fast disks
+  Duration most = Duration::max();  // overrides `least`, as the time left until a deadline must
+};
+
 class Process;
 
 class Env {
@@ -114,6 +120,14 @@ class Env {
   Result<typename Rpc::Response> call(NodeId to, const typename Rpc::Request& request,
                                       Duration timeout, Label label = {}) {
     return unsealed<typename Rpc::Response>(call_sealed(to, seal(request), timeout, label));
+  }
+  // The same, but the timeout grows to twice the round trip once `to` has repeatedly been too slow
+  // with such requests. Silence does not make it grow.
+  template <class Rpc>
+  Result<typename Rpc::Response> call_adaptive(NodeId to, typename Rpc::Request request,
+                                               const AdaptiveTimeout& timeout, Label label = {}) {
+    return unsealed<typename Rpc::Response>(
+        call_sealed_adaptive(to, seal(std::move(request)), timeout, label));
   }
 
   // Answers requests: `handler(NodeId from, const Rpc::Request& request)` returns a
@@ -203,6 +217,9 @@ class Env {
   virtual void serve_sealed(const MessageType& type, size_t concurrency, Server server) = 0;
   virtual Result<SealedMessage> call_sealed(NodeId to, SealedMessage request, Duration timeout,
                                             Label label) = 0;
+  // Without an override, the timeout does not grow.
+  virtual Result<SealedMessage> call_sealed_adaptive(NodeId to, SealedMessage request,
+                                                     const AdaptiveTimeout& timeout, Label label);
 
  private:
   template <class Response>

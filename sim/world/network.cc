@@ -46,7 +46,9 @@ Rates NetworkOptions::all_rates() const {
 }
 
 Network::Network(Scheduler& scheduler, NetworkOptions options)
-    : scheduler_(scheduler), options_(options), rates_(options.all_rates()) {}
+    : scheduler_(scheduler), options_(options), rates_(options.all_rates()) {
+  CHECK(options.zones > 0);
+}
 
 Network::~Network() {
   for (Packet& packet : packets_) scheduler_.cancel(packet);
@@ -83,7 +85,9 @@ Packet* Network::add_packet() { return &packets_.emplace_back(*this); }
 
 Network::Sequence& Network::begin_sequence(const Packet& packet) {
   Sequence sequence{.scope = scope_of(packet)};
-  if (!scheduler_.choices().watched()) sequence.next_latency = drawn_latency(sequence.scope, 1);
+  if (number(packet.from) % options_.zones != number(packet.to) % options_.zones)
+    sequence.propagation_delay = options_.between_zones;
+  if (!scheduler_.choices().watched()) sequence.next_latency = drawn_latency(sequence, 1);
   return sequences_[{link_number(packet.from, packet.to), packet.type().hash}] = sequence;
 }
 
@@ -94,14 +98,15 @@ inline Network::Sequence& Network::sequence(const Packet& packet) {
   return *known;
 }
 
-inline Duration Network::drawn_latency(Scope scope, uint64_t ordinal) {
-  return options_.latency.sample(scheduler_.choices().ambient(sites::kLatency, scope, ordinal));
+inline Duration Network::drawn_latency(const Sequence& sent, uint64_t ordinal) {
+  const uint64_t bits = scheduler_.choices().ambient(sites::kLatency, sent.scope, ordinal);
+  return sent.propagation_delay + options_.latency.sample(bits);
 }
 
 // That of the message which was counted last.
 inline Duration Network::take_latency(Sequence& sent) {
-  if (scheduler_.choices().watched()) return drawn_latency(sent.scope, sent.count);
-  return std::exchange(sent.next_latency, drawn_latency(sent.scope, sent.count + 1));
+  if (scheduler_.choices().watched()) return drawn_latency(sent, sent.count);
+  return std::exchange(sent.next_latency, drawn_latency(sent, sent.count + 1));
 }
 
 PacketPtr Network::duplicate_of(const Packet& packet) {
@@ -158,7 +163,7 @@ inline bool Network::spared(const Packet& packet, Scope scope, uint64_t ordinal)
   }
   emit_send(*packet);
   dispatch(std::move(packet), sent.next_latency);
-  sent.next_latency = drawn_latency(sent.scope, ordinal + 1);
+  sent.next_latency = drawn_latency(sent, ordinal + 1);
 }
 
 // Only what belongs to a connection can break one, and only one that is not half open already.

@@ -49,6 +49,8 @@ struct NetworkOptions {
   uint64_t queue_bytes = 16'384;  // that wait at most at a link with limited bandwidth
   bool serialize = false;         // every message travels as bytes: same verdicts, more time
   Rates rates{};                  // of the above by their sites, and of whatever else there is
+  uint32_t zones = 1;             // nodes belong to them in turn, by their numbers
+  Duration between_zones{};       // a message to another zone takes so much longer
 
   // Does it do more to a message than delay it?
   bool may_fail() const { return serialize || !all_rates().never(); }
@@ -190,6 +192,7 @@ class Network {
     Scope scope;
     uint64_t count = 0;
     Duration next_latency{};  // of the message after them, unless choices are watched
+    Duration propagation_delay{};
   };
 
   // Nothing but latency befalls that message of the sequence.
@@ -207,7 +210,7 @@ class Network {
   bool damage(Packet& packet, const Lot& lot);
   [[gnu::noinline]] bool stop(PacketPtr& packet);
   void hold(PacketPtr&& packet, Link& link);
-  Duration drawn_latency(Scope scope, uint64_t ordinal);
+  Duration drawn_latency(const Sequence& sent, uint64_t ordinal);
   Duration take_latency(Sequence& sent);
   void emit_send(const Packet& packet);
   Sequence& sequence(const Packet& packet);

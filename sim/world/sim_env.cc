@@ -10,6 +10,7 @@
 #include "sim/core/may_wait.h"
 #include "sim/world/component_disk.h"
 #include "sim/world/component_name.h"
+#include "sim/world/links/round_trips.h"
 #include "sim/world/sites.h"
 #include "sim/world/state_report.pb.h"
 
@@ -369,6 +370,28 @@ Result<SealedMessage> SimEnv::call_sealed(NodeId to, SealedMessage request, Dura
   return std::move(call.response);
 }
 
+Result<SealedMessage> SimEnv::call_sealed_adaptive(NodeId to, SealedMessage request,
+                                                   const AdaptiveTimeout& timeout, Label label) {
+  if (round_trips_ == nullptr) round_trips_ = std::make_unique<RoundTrips>();
+  const RoundTrips::Call call{.number = last_call_ + 1,
+                              .route = {to, request.type().hash},
+                              .least = timeout.least,
+                              .sent = node_.clock().now(scheduler_.now())};
+  Result<SealedMessage> answer = call_sealed(
+      to, std::move(request), std::min(round_trips_->timeout(call), timeout.most), label);
+  if (answer || answer.error() != Error::kTimeout) {
+    round_trips_->note_answer(call, node_.clock().now(scheduler_.now()));
+  } else {
+    round_trips_->note_timeout(call);
+  }
+  return answer;
+}
+
+void SimEnv::measure_late_answer(const Packet& late) {
+  if (round_trips_ == nullptr) return;
+  round_trips_->note_late_answer(late.call.number, node_.clock().now(scheduler_.now()));
+}
+
 // The packet of the request travels back with the answer.
 void SimEnv::respond(PacketPtr&& packet, Result<SealedMessage>&& response) {
   if (doomed()) return;
@@ -456,7 +479,7 @@ inline void SimEnv::answer(Packet& packet) {
   const CallSlot& slot = calls_[packet.call.slot];
   const bool late = slot.call == nullptr || slot.number != packet.call.number;  // it has given up
   Call* const awaits = late ? mistaken_for(packet) : slot.call;
-  if (awaits == nullptr) return;
+  if (awaits == nullptr) return measure_late_answer(packet);
   Call& call = *awaits;
   if (!call.answered.waiting()) return;  // a duplicate: the first answer has woken it
   call.refused = packet.role == PacketRole::kRefusal;

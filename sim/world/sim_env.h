@@ -14,6 +14,8 @@
 
 namespace seedbed {
 
+class RoundTrips;
+
 class ComponentDisk;
 
 class SimEnv final : public Env {
@@ -118,6 +120,8 @@ class SimEnv final : public Env {
   void serve_sealed(const MessageType& type, size_t concurrency, Server server) override;
   Result<SealedMessage> call_sealed(NodeId to, SealedMessage request, Duration timeout,
                                     Label label) override;
+  Result<SealedMessage> call_sealed_adaptive(NodeId to, SealedMessage request,
+                                             const AdaptiveTimeout& timeout, Label label) override;
   // Calls that do something do nothing if this says so.
   bool doomed() const {
     if (life_ == Life::kAlive) [[likely]]
@@ -145,6 +149,7 @@ class SimEnv final : public Env {
   Service* service_for(const MessageType& type);
   // What its code does wrong, if it is sabotaged.
   [[gnu::noinline]] NodeTime mistaken_now();
+  [[gnu::noinline]] void measure_late_answer(const Packet& late);
   [[gnu::noinline]] Call* mistaken_for(const Packet& late);
   void serve_request(Service& service, PacketPtr&& packet);
   void respond(PacketPtr&& packet, Result<SealedMessage>&& response);
@@ -181,7 +186,8 @@ class SimEnv final : public Env {
   std::vector<Listener> listeners_;
   std::vector<std::unique_ptr<Service>> services_;
   std::vector<CallSlot> calls_;
-  uint32_t first_free_call_ = 0;  // a slot; calls_.size() if all are in use
+  uint32_t first_free_call_ = 0;             // a slot; calls_.size() if all are in use
+  std::unique_ptr<RoundTrips> round_trips_;  // null until the first adaptive call
   std::vector<Draws> draws_;
   std::vector<Visits> visits_;
   std::vector<Held> held_;

@@ -113,7 +113,10 @@ TEST_F(MigrationTest, VerificationFindsADamagedRowInEitherTarget) {
 }
 
 TEST_F(MigrationTest, ACutoverThatIsAlwaysTooSlowIsReportedAsALoop) {
-  EXPECT_EQ(broken(storm({"options.max_pause_ms=1"}), "Completes", 1), 1U);
+  const RunResult result = runner.run(storm({"options.max_pause_ms=1"}), 1);
+  EXPECT_EQ(result.verdict, Verdict::kAssumptionBroken);
+  for (const char* words : {"moves in a row were rolled back", "options.max_pause_ms is 1,"})
+    EXPECT_NE(result.reason.find(words), std::string::npos) << result.reason;
 }
 
 TEST_F(MigrationTest, ATargetThatNeverAnswersIsReportedAsAStall) {

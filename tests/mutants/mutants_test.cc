@@ -10,7 +10,7 @@
 #include "protocols/registry.h"
 #include "sim/explore/campaign/detection.h"
 #include "sim/explore/expectation.h"
-#include "sim/run/defaults.h"
+#include "sim/run/plan/phases.h"
 #include "sim/run/run.h"
 #include "tests/budget/processor_time.h"
 #include "tests/full_suite.h"
@@ -88,7 +88,7 @@ void expect_seen_by_clients_alike(const Reproducer& reproducer) {
   // Only the checks of the world can tell that a run has settled.
   scenario.data.mutable_limits()->set_settle_early(false);
   scenario.data.mutable_limits()->set_settle_ms(
-      VALUE_OR_DEFAULT(scenario.data.limits(), settle_ms));
+      static_cast<int32_t>(settle_time(scenario.data) / 1ms));
   Runner runner;
   const RunResult all = runner.run(scenario, reproducer.seed);
   const ProtocolSpec judged = judged_by(Evidence::kClients, *scenario.protocol);

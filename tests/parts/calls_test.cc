@@ -7,7 +7,6 @@
 #include "protocols/parts/calls/leader.h"
 #include "protocols/parts/calls/quorum.h"
 #include "protocols/parts/calls/retries.h"
-#include "protocols/parts/calls/round_trip.h"
 #include "tests/parts/parts.pb.h"
 #include "tests/world/fixture.h"
 
@@ -131,66 +130,6 @@ TEST_F(Calls, GiveUpAsSoonAsAQuorumIsImpossible) {
     EXPECT_FALSE(gather(env, "ask", kServers, 3, ask));
     EXPECT_LT(env.now() - begun, 1s);
   });
-}
-
-TEST_F(Calls, LearnARoundTripThatIsLongerThanTheirFirstTimeout) {
-  add_server("far", 300ms);
-  run_client([](Env& env) {
-    RoundTrip round_trip;
-    const auto is_answered = [&] {
-      return round_trip.call<Access>(env, NodeId{1}, Access::Request(), {.least = 100ms}).ok();
-    };
-    EXPECT_FALSE(is_answered());
-    EXPECT_FALSE(is_answered());
-    for (int call = 0; call < 5; ++call) EXPECT_TRUE(is_answered()) << call;
-  });
-}
-
-TEST_F(Calls, EndAtTheirDeadlineWithoutBackingOff) {
-  add_server("far", 300ms);
-  run_client([](Env& env) {
-    RoundTrip round_trip;
-    const calls::Patience patience{.least = 100ms, .deadline = env.now() + 40ms};
-    EXPECT_FALSE(round_trip.call<Access>(env, NodeId{1}, Access::Request(), patience));
-    EXPECT_EQ(env.now(), patience.deadline);
-    EXPECT_EQ(round_trip.timeout(100ms), 100ms);
-  });
-}
-
-// Lets `count` calls time out, one after the other.
-void time_out(RoundTrip& round_trip, size_t count, NodeTime& now) {
-  for (; count > 0; --count, now += 1s) round_trip.note_timeout(now, now + 1s);
-}
-
-TEST(RoundTrip, BacksOffForAMeasuredPeerOnlyAfterALongSilence) {
-  RoundTrip round_trip;
-  NodeTime now{};
-  round_trip.note_answer(2ms);
-  time_out(round_trip, RoundTrip::kTrustedSilences - 1, now);
-  EXPECT_EQ(round_trip.timeout(100ms), 100ms);
-  time_out(round_trip, 2, now);
-  EXPECT_EQ(round_trip.timeout(100ms), 400ms);
-  time_out(round_trip, 100, now);
-  EXPECT_EQ(round_trip.timeout(100ms), RoundTrip::kLongestBackoff);
-  round_trip.note_answer(350ms);
-  EXPECT_EQ(round_trip.timeout(100ms), 700ms) << "the old measurement no longer counts";
-}
-
-TEST(RoundTrip, DoublesOnceForCallsThatOverlap) {
-  RoundTrip round_trip;
-  for (int call = 0; call < 10; ++call) {
-    round_trip.note_timeout(NodeTime{} + call * 1ms, NodeTime{} + 100ms + call * 1ms);
-  }
-  EXPECT_EQ(round_trip.timeout(100ms), 200ms);
-}
-
-TEST(RoundTrip, DoublesOnceForEachRoundThroughAGroup) {
-  RoundTrip round_trip(3);
-  NodeTime now{};
-  time_out(round_trip, 2, now);
-  EXPECT_EQ(round_trip.timeout(100ms), 100ms);
-  time_out(round_trip, 1, now);
-  EXPECT_EQ(round_trip.timeout(100ms), 200ms);
 }
 
 TEST(PresumedLeader, FollowsHintsAndOtherwiseTriesTheNextServer) {

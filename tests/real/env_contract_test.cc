@@ -153,6 +153,21 @@ TEST_P(EnvContract, CallsToANodeThatIsDownOrHasNoHandlerTimeOut) {
   });
 }
 
+TEST_P(EnvContract, AnAdaptiveTimeoutGrowsUntilASlowServerAnswersInTime) {
+  machines->install(kSecondServer, [](Env& env) {
+    env.serve<Double>([&env](NodeId, const Double::Request& request) {
+      env.sleep(40ms);
+      return doubled(request);
+    });
+  });
+  run_on(kFirstServer, [](Env& env) {
+    int attempts_left = 2000;
+    while (attempts_left > 0 && !env.call_adaptive<Double>(kSecondServer, {}, {.least = 5ms}))
+      --attempts_left;
+    EXPECT_GT(attempts_left, 0);
+  });
+}
+
 TEST_P(EnvContract, AnErrorOfTheHandlerIsARefusalUnlessItIsATimeout) {
   machines->install(kSecondServer, [](Env& env) {
     env.serve<Double>([](NodeId, const Double::Request& request) -> Result<Double::Response> {

@@ -38,6 +38,11 @@ class Store final : public Process {
     ++served_;
     INVARIANT(mutant_ != "store.asserts" || served_ < 20, "served {} requests", served_);
     if (mutant_ == "store.hangs" && served_ > 10) env_.sleep(1h);
+    if (mutant_ == "store.starves") {  // of the requests in a batch, it serves only the last one
+      const int own = served_;
+      env_.sleep(20ms);
+      if (served_ != own) return Error::kTimeout;
+    }
     history::Entry response;
     const Operation operation = operation_from(request.function(), request.operation());
     auto& value = values_[operation.key];
@@ -101,8 +106,8 @@ ProtocolSpec memory_store() {
                     return std::make_unique<LinearizabilityChecker>("Linearizable",
                                                                     key_value_model());
                   }}};
-  for (const char* mutant :
-       {"store.forgets", "store.hangs", "store.spins", "store.leaks", "store.asserts"}) {
+  for (const char* mutant : {"store.forgets", "store.hangs", "store.spins", "store.leaks",
+                             "store.asserts", "store.starves"}) {
     spec.mutants.push_back({.name = mutant, .wrong = "", .caught_by = "", .reference = ""});
   }
   spec.probes = {{"request served", "somebody asked"}};

@@ -147,13 +147,14 @@ TEST_F(Responsive, LeavesOutRequestsThatWaitByDesign) {
   EXPECT_EQ(judged().status, CheckStatus::kPass);
 }
 
-RunResult run_store(const std::string& more, const std::string& mutant = "") {
+RunResult run_store(const std::string& more, const std::string& mutant = "", int keys = 5) {
   const ProtocolSpec spec = memory_store();
   Scenario scenario = parse_scenario(
       "protocol: 'memory_store' servers: 1 clients: 2 faults { end_ms: 1000 } "
       "workload { kind: 'register' operations: 4 final_operations: 1 } " +
           more,
       "s", "s", {&spec, 1});
+  scenario.data.mutable_workload()->set_keys(keys);
   if (!mutant.empty()) set_mutant(scenario, mutant);
   return Runner().run(scenario, 1);
 }
@@ -173,6 +174,34 @@ TEST(Samples, AreTheOnlyPartOfThePromiseThatChangesARun) {
 
 TEST(Samples, NeedAStatedLatency) {
   EXPECT_THROW(run_store("availability { samples: 10 }"), ConfigError);
+}
+
+constexpr const char* kConcurrentPromise =
+    "availability { recovery_ms: 500 latency_ms: 100 samples: 20 concurrent_latency_ms: 100 }";
+
+TEST(Samples, FindAServerThatStarvesConcurrentRequestsOnlyIfTheyAreConcurrent) {
+  EXPECT_EQ(run_store(kConcurrentPromise).verdict, Verdict::kPass);
+  const std::string alone = "availability { recovery_ms: 500 latency_ms: 100 samples: 20 }";
+  EXPECT_EQ(run_store(alone, "store.starves").verdict, Verdict::kPass);
+  const RunResult result = run_store(kConcurrentPromise, "store.starves");
+  EXPECT_EQ(result.reason_check, kResponsive);
+  EXPECT_NE(result.reason.find("the operations beside it had other keys"), std::string::npos);
+}
+
+TEST(Samples, OnOneKeyNeverOverlap) {
+  EXPECT_EQ(run_store(kConcurrentPromise, "store.starves", /*keys=*/1).verdict, Verdict::kPass);
+}
+
+// The server and c3 are in one zone, and c2 is in the other.
+TEST(Samples, ShowTheRoundTripBetweenZones) {
+  const auto verdict = [](const std::string& zones, const std::string& latency_ms) {
+    return run_store("network { zone_round_trip_ms: 150 } zones: " + zones +
+                     " availability { recovery_ms: 500 samples: 10 latency_ms: " + latency_ms + "}")
+        .verdict;
+  };
+  EXPECT_EQ(verdict("2", "150"), Verdict::kLiveness);
+  EXPECT_EQ(verdict("2", "170"), Verdict::kPass);
+  EXPECT_EQ(verdict("1", "20"), Verdict::kPass);
 }
 
 }  // namespace

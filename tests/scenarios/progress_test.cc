@@ -206,6 +206,38 @@ TEST_F(Progress, ABrokenTimingAssumptionExcusesNoViolation) {
   EXPECT_EQ(result.verdict, Verdict::kViolation);
 }
 
+TEST_F(Progress, RetriesDoNotFloodTheLogOfAPrimary) {
+  expect_pass(
+      parse("protocol: 'primary_backup' servers: 6 clients: 12 options { entries_per_message: 1 } "
+            "network { latency_min_us: 25000 latency_mean_us: 25000 } faults { end_ms: 2000 } "
+            "workload { kind: 'append' operations: 240 keys: 12 minimum_ok_percent: 95 }"));
+}
+
+TEST_F(Progress, ARelayWorksOffItsBacklogAfterTheLeastQuietTime) {
+  const std::vector<std::string> settings{"options.batch_events=1", "options.poll_ms=400",
+                                          "faults.end_ms=2000", "workload.operations=100",
+                                          "workload.think_ms=0..10"};
+  Scenario scenario = shipped("outbox/calm", settings);
+  set_field(scenario, "limits.min_settle_ms=4000");
+  expect_pass(scenario);
+  set_field(scenario, "limits.settle_ms=4000");
+  EXPECT_TRUE(says(run(scenario), "still advancing when limits.settle_ms = 4000"));
+}
+
+TEST_F(Progress, GroupsWithoutAnOptionForItElectLeadersAcrossAnOcean) {
+  expect_pass(shipped("sharding/calm", {"zones=3", "network.zone_round_trip_ms=300",
+                                        "options.max_pause_ms=15000", "workload.operations=40"}));
+}
+
+TEST_F(Progress, DriftingClocksKeepTheDeadlinesFromWhichTheirBoundFollows) {
+  Scenario scenario = parse(
+      "protocol: 'cockroach' clients: 1 network { latency_mean_us: 15000 } "
+      "faults { end_ms: 1000 } workload { kind: 'bank' operations: 200 }");
+  expect_pass(scenario);
+  set_field(scenario, "clocks.max_drift_ppm=100");
+  EXPECT_TRUE(says(run(scenario), "still advancing when limits.finish_ms = 10000"));
+}
+
 TEST_F(Progress, FortyClientsOnOneKeyGetAVerdict) {
   const Scenario scenario = parse(
       "protocol: 'raft' servers: 9 clients: 40 workload { kind: 'register' operations: 1000 "

@@ -80,5 +80,13 @@ TEST(OddData, ADeleteIsFollowedByAnInsertOfTheSameKey) {
   EXPECT_GT(deletes, 20u);
 }
 
+TEST(OddData, MapsNestManyLevelsDeep) {
+  std::set<int64_t> depths;
+  for (const std::string& key : texts_of("objects", 100)) {
+    if (key.starts_with("map:")) depths.insert(std::ranges::count(key, '/'));
+  }
+  EXPECT_GE(depths.size(), 6U);
+}
+
 }  // namespace
 }  // namespace seedbed

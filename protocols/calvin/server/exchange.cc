@@ -215,7 +215,8 @@ void Server::fetch_checkpoint() {
   request.set_epoch(executor_.store().completed());
   for (const NodeId member : layout_.members(self_)) {
     if (member == env_.self()) continue;
-    const auto answer = env_.call<wire::FetchCheckpoint>(member, request, kFetchTime);
+    const auto answer =
+        env_.call_adaptive<wire::FetchCheckpoint>(member, request, {.least = kFetchTime});
     auto checkpoint = answer ? decode_checkpoint(answer->checkpoint()) : std::nullopt;
     if (!checkpoint) continue;
     env_.reached("calvin.caught_up_by_checkpoint");

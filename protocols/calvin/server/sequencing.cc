@@ -99,8 +99,8 @@ Result<std::vector<Value>> Server::ask_for_values(Partition partition,
   wire::Peek::Request request;
   for (const std::string& key : keys) request.add_keys(key);
   for (size_t turn = 0; turn < layout_.members(partition).size(); ++turn) {
-    const auto answer =
-        env_.call<wire::Peek>(layout_.nearest(partition, env_.self(), turn), request, kPeekTime);
+    const auto answer = env_.call_adaptive<wire::Peek>(
+        layout_.nearest(partition, env_.self(), turn), request, {.least = kPeekTime});
     if (!answer || answer->found_size() != request.keys_size()) continue;
     std::vector<Value> values;
     for (const wire::Value& value : answer->found()) {

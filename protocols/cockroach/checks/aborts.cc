@@ -41,8 +41,10 @@ Fact with_text(Fact where, std::string text) {
 
 class Heartbeats final : public TxnCheck {
  public:
-  Heartbeats(ranges::LedgerPtr ledger, Duration interval)
-      : TxnCheck("Heartbeats", std::move(ledger)), interval_(interval) {}
+  Heartbeats(ranges::LedgerPtr ledger, const HeartbeatTimes& times)
+      : TxnCheck("Heartbeats", std::move(ledger)),
+        interval_(times.interval),
+        extra_time_(times.extra_time) {}
 
   EventKinds interests() const override {
     return TxnCheck::interests()
@@ -68,7 +70,7 @@ class Heartbeats final : public TxnCheck {
         if (writers_.insert(id).second) due_.set(event, id, interval_);
       } else if (std::holds_alternative<HeartbeatTxn>(request)) {
         const bool is_open = writers_.insert(id).second || due_.contains(event.node, id);
-        if (is_open) due_.set(event, id, kLongestHeartbeat + interval_);
+        if (is_open) due_.set(event, id, kLongestHeartbeat + extra_time_ + interval_);
       } else if (const auto* end = std::get_if<EndTxn>(&request)) {
         if (!end->in_flight_writes.empty()) continue;  // a STAGING record needs heartbeats too
         writers_.insert(id);
@@ -100,6 +102,7 @@ class Heartbeats final : public TxnCheck {
   }
 
   Duration interval_;
+  Duration extra_time_;
   ranges::Deadlines<TxnId> due_;
   std::set<TxnId> writers_;  // they have sent a Put, a HeartbeatTxn or an EndTxn
 };
@@ -265,8 +268,8 @@ class AbortsJustified final : public TxnCheck {
 
 }  // namespace
 
-std::unique_ptr<Checker> make_heartbeats(ranges::LedgerPtr ledger, Duration interval) {
-  return std::make_unique<Heartbeats>(std::move(ledger), interval);
+std::unique_ptr<Checker> make_heartbeats(ranges::LedgerPtr ledger, const HeartbeatTimes& times) {
+  return std::make_unique<Heartbeats>(std::move(ledger), times);
 }
 
 std::unique_ptr<Checker> make_aborts_justified(ranges::LedgerPtr ledger, const Timeouts& timeouts) {

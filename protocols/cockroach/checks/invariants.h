@@ -29,8 +29,12 @@ std::unique_ptr<Checker> make_records_end(ranges::LedgerPtr ledger, RecordBounds
 // WaitersInOrder: no batch locks a key for which an earlier batch waits at the same leaseholder.
 std::unique_ptr<Checker> make_waiters_in_order(ranges::LedgerPtr ledger);
 
+struct HeartbeatTimes {
+  Duration interval{};
+  Duration extra_time{};  // as in Settings
+};
 // Heartbeats: from its first write until it ends, a transaction's gateway sends heartbeats.
-std::unique_ptr<Checker> make_heartbeats(ranges::LedgerPtr ledger, Duration interval);
+std::unique_ptr<Checker> make_heartbeats(ranges::LedgerPtr ledger, const HeartbeatTimes& times);
 
 struct Timeouts {
   Duration heartbeat;

@@ -18,11 +18,13 @@ namespace seedbed::cockroach {
 
 class TxnWaitQueue {
  public:
-  static constexpr Duration kLifetime = 100ms;
+  static constexpr Duration kLifetime = 100ms;  // of an entry, on a fast network
+
+  explicit TxnWaitQueue(Duration lifetime = kLifetime) : lifetime_(lifetime) {}
 
   void enqueue(TxnId pusher, const PushTxn& push, NodeTime now) {
     expire(now);
-    waiting_[{push.pushee.id, pusher}] = {.dependents = push.dependents, .until = now + kLifetime};
+    waiting_[{push.pushee.id, pusher}] = {.dependents = push.dependents, .until = now + lifetime_};
   }
 
   // The transactions that wait for `pushee`, directly or not, in ascending order.
@@ -47,6 +49,7 @@ class TxnWaitQueue {
     std::erase_if(waiting_, [now](const auto& edge) { return edge.second.until < now; });
   }
 
+  Duration lifetime_;
   std::map<std::pair<TxnId, TxnId>, Waiter> waiting_;  // by pushee and pusher
 };
 

@@ -121,8 +121,10 @@ BatchResponse DistSender::send_to_range(ranges::RangeId range, const Batch& batc
 BatchResponse DistSender::send_to_replica(ranges::RangeId range, NodeId replica,
                                           wire::Kv::Request request, NodeTime deadline) {
   ranges::to_wire(clock_.now(), request.mutable_clock());
-  const Duration timeout = std::min(kAttemptTimeout, deadline - env_.now());
-  const auto answer = router_.env_of(range).call<wire::Kv>(replica, std::move(request), timeout);
+  const AdaptiveTimeout timeout{.least = settings_.attempt_timeout(),
+                                .most = deadline - env_.now()};
+  const auto answer =
+      router_.env_of(range).call_adaptive<wire::Kv>(replica, std::move(request), timeout);
   BatchResponse response;
   if (!answer || !Codec::decode_into(answer->result(), response)) {
     return {.error = KvError::kNoAnswer};

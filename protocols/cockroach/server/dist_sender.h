@@ -22,9 +22,6 @@ enum class Routing : uint8_t {
 
 class DistSender {
  public:
-  // A replica answers within this time, if only to say that it is still waiting.
-  static constexpr Duration kAttemptTimeout = 200ms;
-
   // `env` is that of the node. All arguments must outlive the sender.
   DistSender(Env& env, const Settings& settings, HybridLogicalClock& clock)
       : env_(env), settings_(settings), clock_(clock), router_(env, settings.layout) {}

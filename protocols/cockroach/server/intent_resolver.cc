@@ -24,7 +24,7 @@ BatchResponse push_transaction(Node& node, const TxnMeta& pusher, PushTxn push, 
 }
 
 void recover_transaction(Node& node, const TxnRecord& staging) {
-  const NodeTime deadline = node.env.now() + kBackgroundTimeout;
+  const NodeTime deadline = node.env.now() + kBackgroundTimeout + node.settings.extra_time;
   Batch queries{.header = {.txn = staging.txn}, .requests = {}};
   for (const SequencedWrite& write : staging.in_flight_writes) {
     queries.requests.emplace_back(QueryIntent{.key = write.key, .sequence = write.sequence});
@@ -56,7 +56,8 @@ bool resolve_intents(Node& node, const TxnRecord& finalized, const std::vector<s
                                               .status = finalized.status,
                                               .timestamp = finalized.txn.write_timestamp});
   }
-  return node.sender.send(batch, node.env.now() + kBackgroundTimeout).ok();
+  return node.sender.send(batch, node.env.now() + kBackgroundTimeout + node.settings.extra_time)
+      .ok();
 }
 
 }  // namespace seedbed::cockroach

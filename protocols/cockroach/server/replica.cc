@@ -15,7 +15,6 @@
 namespace seedbed::cockroach {
 namespace {
 
-constexpr Duration kLongestVisit = DistSender::kAttemptTimeout * 4 / 5;
 // Most intents go away by themselves within this time, and a push would be wasted.
 constexpr Duration kPushDelay = 5ms;
 // How long one round of a push waits in the TxnWaitQueue.
@@ -25,6 +24,9 @@ constexpr Site kEvictsCache("cockroach.evicts_timestamp_cache", ChoiceClass::kFa
 constexpr Site kImpatientPush("cockroach.impatient_push", ChoiceClass::kFault);
 constexpr Site kEagerRecovery("cockroach.eager_recovery", ChoiceClass::kFault);
 constexpr Site kLosesPipelinedWrite("cockroach.loses_pipelined_write", ChoiceClass::kFault);
+
+// A request may have to push a transaction on another range within this time.
+Duration longest_visit(const Settings& settings) { return settings.attempt_timeout() * 4 / 5; }
 
 bool is_in_range(const Request& request, const ranges::Descriptor& range) {
   const std::optional<mvcc::KeySpan> span = span_of(request);
@@ -48,7 +50,8 @@ Replica::Replica(Env& env, Node& node, const RangeState& initial, const ranges::
       inherited_lease_(first_lease.sequence),
       group_(env, group_options(initial.range(), first_lease), initial),
       changed_(env.scheduler()),
-      cache_(settings_.rules) {}
+      cache_(settings_.rules),
+      txn_wait_queue_(TxnWaitQueue::kLifetime + settings_.extra_time) {}
 
 ranges::LeasedGroupOptions Replica::group_options(const ranges::Descriptor& range,
                                                   const ranges::Lease& first_lease) {
@@ -120,7 +123,7 @@ wire::Kv::Response Replica::handle(const wire::Kv::Request& request) {
 
 BatchResponse Replica::send(Visit& visit) {
   const Batch& batch = visit.batch;
-  const NodeTime deadline = visit.arrived + kLongestVisit;
+  const NodeTime deadline = visit.arrived + longest_visit(settings_);
   const auto is_here = [this](const Request& one) { return is_in_range(one, state().range()); };
   for (;;) {
     if (!std::all_of(batch.requests.begin(), batch.requests.end(), is_here)) {
@@ -220,7 +223,7 @@ std::optional<BatchResponse> Replica::handle_lock_conflict(const Visit& visit,
                                                            const LockConflict& conflict) {
   const TxnMeta& pusher = visit.batch.header.txn;
   const TxnMeta& pushee = conflict.holder;
-  if (env_.now() > visit.arrived + kLongestVisit / 2) {
+  if (env_.now() > visit.arrived + longest_visit(settings_) / 2) {
     return BatchResponse{.error = KvError::kStillWaiting};
   }
   if (conflict.type == PushType::kAbort) enqueue(visit, conflict.key);
@@ -231,7 +234,7 @@ std::optional<BatchResponse> Replica::handle_lock_conflict(const Visit& visit,
   }
   const BatchResponse pushed = push_transaction(
       node_, pusher, {pushee.anchor, pushee, conflict.type, push_to, /*dependents=*/{}},
-      visit.arrived + kLongestVisit);
+      visit.arrived + longest_visit(settings_));
   if (pushed.error == KvError::kTransactionAborted) return pushed;
   if (!pushed.record) return std::nullopt;
   const TxnRecord& record = *pushed.record;
@@ -260,7 +263,8 @@ BatchResponse Replica::replicate(const Visit& visit, Evaluation result) {
   if (applied == nullptr) return not_leaseholder();
   if (is_pipelined) return std::move(result.response);
   while (!applied->has_value()) {
-    if (!await_change(visit.arrived + kLongestVisit)) return {.error = KvError::kStillWaiting};
+    if (!await_change(visit.arrived + longest_visit(settings_)))
+      return {.error = KvError::kStillWaiting};
   }
   return applied->value_or(false) ? std::move(result.response) : not_leaseholder();
 }
@@ -285,7 +289,7 @@ void Replica::advance_closed_timestamp() {
 }
 
 std::optional<BatchResponse> Replica::retry_after_change(const Visit& visit) {
-  if (await_change(visit.arrived + kLongestVisit)) return std::nullopt;
+  if (await_change(visit.arrived + longest_visit(settings_))) return std::nullopt;
   return BatchResponse{.error = KvError::kStillWaiting};
 }
 

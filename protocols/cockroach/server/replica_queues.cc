@@ -22,7 +22,7 @@ constexpr Site kSlowCleanup("cockroach.slow_cleanup", ChoiceClass::kFault);
 void Replica::run_queues() {
   const NodeTime split_at = env_.now() + settings_.split_after;
   for (;;) {
-    env_.sleep(kQueueInterval);
+    env_.sleep(kQueueInterval + settings_.extra_time);  // each round may write to the log
     std::erase_if(cleaned_, [this](TxnId txn) { return state().record(txn) == nullptr; });
     if (!group_.serves() || latches_.covers_whole_range()) continue;
     advance_closed_timestamp();
@@ -51,7 +51,7 @@ void Replica::expire_abandoned_records() {
     }
     run_once(expiring_, id, [this, txn = record.txn] {
       push_transaction(node_, TxnMeta(), {txn.anchor, txn, PushType::kAbort, {}, {}},
-                       env_.now() + DistSender::kAttemptTimeout);
+                       env_.now() + settings_.attempt_timeout());
     });
   }
 }

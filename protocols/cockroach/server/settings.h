@@ -36,10 +36,14 @@ struct Settings {
   Duration statement_timeout{};
   Duration idle_timeout{};
   bool reports_expiry = false;  // emits the probe SessionExpired
+  // Added to the timeouts and periods that are no options, for a slow network or slow disks.
+  Duration extra_time{};
 
+  // A replica answers within this time, if only to say that it is still waiting.
+  Duration attempt_timeout() const { return 200ms + extra_time; }
   Duration txn_liveness_threshold() const { return 5 * heartbeat; }
   // How far in the past a read must be for followers to serve it, as a rule.
-  Duration follower_read_lag() const { return closed_lag + 2 * kQueueInterval; }
+  Duration follower_read_lag() const { return closed_lag + 2 * (kQueueInterval + extra_time); }
 };
 
 }  // namespace seedbed::cockroach

@@ -13,8 +13,6 @@ namespace seedbed::cockroach {
 namespace {
 
 constexpr Duration kEndTxnTimeout = 1s;  // in the background
-// How long a failed commit tries to learn its outcome, even after its deadline.
-constexpr Duration kLastAttempt = DistSender::kAttemptTimeout;
 
 constexpr Site kSkipsExplicitCommit("cockroach.skips_explicit_commit", ChoiceClass::kFault);
 
@@ -219,8 +217,10 @@ TxnOutcome TxnCoordinator::fail_commit(NodeTime deadline) {
     rollback();
     return TxnOutcome::kAborted;
   }
-  const BatchResponse response = node_.sender.send(
-      end_txn(/*commit=*/false), std::max(deadline, node_.env.now() + kLastAttempt));
+  // A failed commit makes one attempt to learn its outcome, even after its deadline.
+  const BatchResponse response =
+      node_.sender.send(end_txn(/*commit=*/false),
+                        std::max(deadline, node_.env.now() + node_.settings.attempt_timeout()));
   if (response.record && response.record->is_finalized()) return adopt(*response.record);
   node_.env.reached("cockroach.ambiguous_commit");
   rollback();
@@ -256,7 +256,8 @@ void TxnCoordinator::end_in_background(bool commit) {
   node_.env.spawn("end transaction", [self = shared_from_this(), commit] {
     Node& node = self->node_;
     if (!commit || !node.env.buggify(kSkipsExplicitCommit)) {
-      node.sender.send(self->end_txn(commit), node.env.now() + kEndTxnTimeout);
+      node.sender.send(self->end_txn(commit),
+                       node.env.now() + kEndTxnTimeout + node.settings.extra_time);
     }
     self->needs_heartbeats_ = false;
   });
@@ -274,7 +275,7 @@ void TxnCoordinator::heartbeat_loop() {
     if (!needs_heartbeats_) return;
     const BatchResponse response =
         node_.sender.send({{.txn = header_.txn}, {HeartbeatTxn{header_.txn.anchor}}},
-                          env.now() + DistSender::kAttemptTimeout);
+                          env.now() + node_.settings.attempt_timeout());
     if (response.is_finalized()) return;
     if (!response.ok()) continue;
     INVARIANT(response.record && response.record->last_heartbeat > recorded,

@@ -7,6 +7,7 @@
 
 #include "protocols/dynamo/checks/checks.h"
 #include "sim/check/payload.h"
+#include "sim/check/replicas/work_meter.h"
 #include "sim/check/text.h"
 
 namespace seedbed::dynamo {
@@ -85,9 +86,15 @@ class HandoffSafe final : public HistoryCheck {
 
 // A delayed message can disturb the replicas at any time. So they must have converged at the end,
 // or else when such a message arrived after the last operation.
-class Converged final : public HistoryCheck {
+class Converged final : public HistoryCheck, public WorkMeter {
  public:
   using HistoryCheck::HistoryCheck;
+
+  WorkLeft work_left() const override {
+    return {.unit = "differences between replicas",
+            .amount = has_converged_ ? 0 : differences(SIZE_MAX).size()};
+  }
+  Duration longest_pause() const override { return time_needed(); }
 
  private:
   struct Difference {
@@ -172,6 +179,13 @@ class Converged final : public HistoryCheck {
   }
 
   std::optional<Difference> first_difference() const {
+    std::vector<Difference> found = differences(1);
+    if (found.empty()) return std::nullopt;
+    return std::move(found.front());
+  }
+
+  // Stops looking once it has found `enough`.
+  std::vector<Difference> differences(size_t enough) const {
     std::vector<NodeId> servers = history().cluster().servers;
     std::erase_if(servers, [&](NodeId server) { return includes(lost_, server); });
     Counters membership;
@@ -180,25 +194,27 @@ class Converged final : public HistoryCheck {
         membership[member] = std::max(membership[member], changes);
       }
     }
+    std::vector<Difference> found;
     for (const NodeId server : servers) {
       const State& disk = history().disk(server);
       if (disk.membership != membership) {
-        return Difference{"", server, "an outdated ring", "all joins and leaves"};
+        found.push_back({"", server, "an outdated ring", "all joins and leaves"});
       }
-      if (all_remain(membership) && !disk.certificates.empty()) {
-        const std::string& key = disk.certificates.begin()->first;
-        return Difference{key, server, "a death certificate of " + in_quotes(key), "none"};
+      for (const auto& [key, certificate] : disk.certificates) {
+        if (!all_remain(membership)) break;
+        found.push_back({key, server, "a death certificate of " + in_quotes(key), "none"});
       }
       for (const auto& [key, object] : disk.objects) {
-        if (auto found = difference_in(server, key, membership)) return found;
+        if (found.size() >= enough) return found;
+        if (auto one = difference_in(server, key, membership)) found.push_back(*std::move(one));
       }
       const uint64_t changes = counter_of(membership, server);
       if (history().cluster().options.depart_ms() > 0 && all_remain(membership) && changes > 0 &&
           changes != kDeparted && !history().ring().is_member(membership, server)) {
-        return Difference{"", server, "left the ring, but not departed", "a departure for good"};
+        found.push_back({"", server, "left the ring, but not departed", "a departure for good"});
       }
     }
-    return std::nullopt;
+    return found;
   }
 
   std::optional<Difference> difference_in(NodeId server, const std::string& key,

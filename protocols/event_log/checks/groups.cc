@@ -227,7 +227,7 @@ void GroupAudit::on_end(const TraceEvent& event) {
   for (auto& [name, group] : groups_) {
     for (const wire::Session& member : group.state.members()) {
       const Fact& last_heartbeat = group.consumers[NodeId{member.node()}].last_heartbeat;
-      if (event.time - last_heartbeat.time <= timeout + 1s) continue;
+      if (event.time - last_heartbeat.time <= timeout + ledger_->idle_time()) continue;
       violate(kOneConsumer, event.index,
               fmt::format("c{} stays in group {} long after its last heartbeat", member.node(),
                           in_quotes(name)),

@@ -427,7 +427,21 @@ void Ledger::on_read(const TraceEvent& event, const wire::Fetch::Response& respo
 
 bool Ledger::has_settled(Time now) const {
   return healed_at_ && !has_permanent_faults_ &&
-         now >= *healed_at_ + 1s + config_.session_timeout + config_.replica_lag;
+         now >= *healed_at_ + idle_time() + config_.session_timeout + config_.replica_lag;
+}
+
+// A replica advances towards the ISR by the records that it copies.
+WorkLeft Ledger::work_left() const {
+  WorkLeft left{.unit = "partitions with an incomplete ISR"};
+  if (has_permanent_faults_) return left;
+  for (const PartitionView& view : partitions_) {
+    if (view.has_recovered) continue;
+    ++left.amount;
+    for (const NodeId server : config_.servers)
+      left.steps_done +=
+          std::min(stored(server, view.state.partition()).end(), view.highest_watermark);
+  }
+  return left;
 }
 
 void Ledger::on_end(const TraceEvent& event) {

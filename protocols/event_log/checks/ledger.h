@@ -17,6 +17,7 @@
 #include "protocols/event_log/event_log.pb.h"
 #include "protocols/parts/storage/invariants_durable_state.h"
 #include "sim/check/audit.h"
+#include "sim/check/replicas/work_meter.h"
 
 namespace seedbed::event_log {
 
@@ -47,7 +48,7 @@ struct Loss {
   EventIndex noticed = kNoEvent;  // a record that is sent later follows the loss in the log
 };
 
-class Ledger final : public Audit {
+class Ledger final : public Audit, public WorkMeter {
  public:
   explicit Ledger(const Config& config);
 
@@ -69,6 +70,9 @@ class Ledger final : public Audit {
   // True if the faults have been over for long enough that all sessions and ISRs must be right, and
   // none of them is permanent.
   bool has_settled(Time now) const;
+  // The time in which an idle broker finishes its work in the background.
+  Duration idle_time() const { return 1s + config_.extra_time; }
+  WorkLeft work_left() const override;
 
  private:
   // A restart in which a replica has lost unsynced changes.

@@ -31,7 +31,7 @@ void Ledger::judge_log_start(const TraceEvent& event, Partition partition) {
 void Ledger::judge_maintenance(const TraceEvent& event) {
   evaluated(kLogsMaintained);
   const Time now = event.time - config_.flush_interval * 9 / 8;
-  if (!has_settled(now) || now < last_change_ + 1s) return;
+  if (!has_settled(now) || now < last_change_ + idle_time()) return;
   const auto report = [&](NodeId replica, const std::string& flaw, std::string expected) {
     violate(kLogsMaintained, event.index, fmt::format("n{} is idle, but {}", number(replica), flaw),
             {{event.index, event.time, replica, "is idle"}},

@@ -11,7 +11,7 @@
 
 namespace seedbed::event_log {
 
-// How long a server holds a request for which it has nothing new. Callers wait 200 ms.
+// How long a server holds a request for which it has nothing new. Callers wait at least 200 ms.
 inline constexpr Duration kLongPoll = 120ms;
 
 // The most records in one send_all.
@@ -36,6 +36,7 @@ struct Config {
   Offset retention = 0;
   bool visible_losses_only = false;
   Rules rules;
+  Duration extra_time{};  // for each request of a client, on a slow network or slow disks
 
   bool confirms_before_sync() const { return flush_interval > Duration::zero(); }
   // True if an option allows one of the weaknesses.

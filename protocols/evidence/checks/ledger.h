@@ -40,14 +40,16 @@ class Ledger {
     Fact committed;
   };
 
-  Ledger(std::vector<NodeId> servers, Duration ttl)
-      : servers_(std::move(servers)), ttl_(ttl), log_(servers_) {}
+  Ledger(std::vector<NodeId> servers, Duration ttl, Duration excess_delay = {})
+      : servers_(std::move(servers)), ttl_(ttl), excess_delay_(excess_delay), log_(servers_) {}
 
   // The same event again changes nothing.
   void follow(const TraceEvent& event);
 
   const std::vector<NodeId>& servers() const { return servers_; }
   Duration ttl() const { return ttl_; }
+  // By how much a round trip and a sync exceed what the constants of the checks allow for.
+  Duration excess_delay() const { return excess_delay_; }
   // These return null if there is no such thing.
   const Commit* commit(uint64_t position) const;
   const TrueLeaf* leaf(uint64_t index) const;
@@ -69,6 +71,7 @@ class Ledger {
 
   std::vector<NodeId> servers_;
   Duration ttl_;
+  Duration excess_delay_;
   EventIndex last_event_ = kNoEvent;
   EventIndex last_leaf_event_ = kNoEvent;
   raft::SettledLog log_;

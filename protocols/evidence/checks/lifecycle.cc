@@ -177,7 +177,9 @@ class Lifecycle final : public LedgerCheck {
   void judge_end(const TraceEvent& event) {
     if (links_are_lost_ || event.value != static_cast<uint64_t>(RunEnd::kCompleted)) return;
     for (const auto& [name, key] : keys_) {
-      if (event.time - std::max(healed_, deadline(key)) < kLongestDelay) continue;
+      if (event.time - std::max(healed_, deadline(key)) <
+          kLongestDelay + 20 * ledger().excess_delay())
+        continue;
       const std::string& stage = wire::Stage_Name(key.stage());
       return conclude(CheckStatus::kLiveness,
                       fmt::format("the evidence of {} was still {} at {}", in_quotes(name), stage,

@@ -51,8 +51,8 @@ struct CustomerLedger {
 
 class Ledger {
  public:
-  Ledger(const Uses& uses, std::vector<NodeId> devices)
-      : uses_(uses), devices_(std::move(devices)) {}
+  Ledger(const Uses& uses, std::vector<NodeId> devices, Duration excess_delay = {})
+      : uses_(uses), devices_(std::move(devices)), excess_delay_(excess_delay) {}
 
   static EventKinds interests() {
     return EventKinds(EventKind::kInvoke, EventKind::kReturn, EventKind::kProbe, EventKind::kHeal)
@@ -71,6 +71,8 @@ class Ledger {
   // When the faults ended; kNever if they have not.
   Time healed() const { return healed_; }
   Time ended() const { return ended_; }
+  // By how much a round trip and a sync exceed what the constants of the checks allow for.
+  Duration excess_delay() const { return excess_delay_; }
 
  private:
   struct PendingAccess {
@@ -87,6 +89,7 @@ class Ledger {
 
   Uses uses_;
   std::vector<NodeId> devices_;
+  Duration excess_delay_;
   std::map<std::string, CustomerLedger> customers_;
   std::map<uint64_t, std::pair<EventIndex, Operation>> asked_;     // by clients, and not answered
   std::map<std::pair<size_t, uint64_t>, PendingAccess> accesses_;  // by component and operation

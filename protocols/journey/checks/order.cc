@@ -145,7 +145,8 @@ class CheckoutEnds final : public CustomerCheck {
     const std::vector<const LoggedSaga*> sagas = sagas_of(*saga_, name);
     if (customer.checkout_ended || sagas.empty() || !have_ended(sagas)) return;
     const saga::Moment& last = sagas.back()->second.last;
-    if (std::max(last.time, ledger().healed()) > ledger().ended() - kTimeToEnd) return;
+    const Duration allowed = kTimeToEnd + 20 * ledger().excess_delay();
+    if (std::max(last.time, ledger().healed()) > ledger().ended() - allowed) return;
     conclude(CheckStatus::kLiveness, fmt::format("the checkout of {} never ended", name),
              {saga::fact(last, "ended the saga " + to_string(sagas.back()->first))}, last.event,
              {.actual = "no receipt was ready",

@@ -42,14 +42,19 @@ class Ledger {
     Fact entered;
   };
 
-  Ledger(std::vector<NodeId> servers, wire::Options options)
-      : servers_(std::move(servers)), options_(std::move(options)), log_(servers_) {}
+  Ledger(std::vector<NodeId> servers, wire::Options options, Duration excess_delay = {})
+      : servers_(std::move(servers)),
+        options_(std::move(options)),
+        excess_delay_(excess_delay),
+        log_(servers_) {}
 
   // The same event again changes nothing.
   void follow(const TraceEvent& event);
 
   const std::vector<NodeId>& servers() const { return servers_; }
   const wire::Options& options() const { return options_; }
+  // By how much a round trip and a sync exceed what the constants of the checks allow for.
+  Duration excess_delay() const { return excess_delay_; }
   // The server's mode, and the one before its last change.
   const Stay& stay(NodeId server) { return stays_[server]; }
   const Stay& previous_stay(NodeId server) { return previous_stays_[server]; }
@@ -70,6 +75,7 @@ class Ledger {
 
   std::vector<NodeId> servers_;
   wire::Options options_;
+  Duration excess_delay_;
   EventIndex last_event_ = kNoEvent;
   raft::SettledLog log_;
   std::map<NodeId, uint64_t> executed_;  // by client: its greatest sequence number in the log

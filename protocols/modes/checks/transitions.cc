@@ -193,7 +193,8 @@ class Recovers final : public LedgerCheck {
     if (payload_as<wire::ModeChanged>(event) != nullptr) evaluated();
     if (event.kind != EventKind::kEnd || !healed_ || links_are_lost_) return;
     const wire::Options& options = ledger().options();
-    const Duration allowed = 1500ms + longest(2 * options.dwell_ms() + 4 * options.probe_ms());
+    const Duration allowed = 1500ms + 20 * ledger().excess_delay() +
+                             longest(2 * options.dwell_ms() + 4 * options.probe_ms());
     if (event.value != static_cast<uint64_t>(RunEnd::kCompleted)) return;
     if (event.time - healed_->time < allowed) return;
     const wire::Mode due = lost_.empty() ? wire::TARGET : wire::DEGRADED;

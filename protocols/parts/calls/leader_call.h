@@ -22,7 +22,7 @@ std::optional<typename Rpc::Response> call_leader(Env& env, PresumedLeader& lead
   for (Retries retries(env, kPolicy, env.now() + timeout); retries.next();) {
     const NodeId asked = leader.server();
     // The deadline does not shorten an attempt: silence must mean that the server is in trouble.
-    auto answer = env.call<Rpc>(asked, request, kPolicy.attempt_timeout);
+    auto answer = env.call_adaptive<Rpc>(asked, request, {.least = kPolicy.attempt_timeout});
     if (answer && answer->served()) return *std::move(answer);
     if (leader.server() != asked) continue;  // another fiber has moved on
     if (!leader.redirect(NodeId{answer ? answer->leader() : 0})) retries.back_off();

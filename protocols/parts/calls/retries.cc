@@ -16,6 +16,11 @@ bool Retries::next() {
   return true;
 }
 
+AdaptiveTimeout Retries::adaptive_timeout() const {
+  if (deadline_ == kNoDeadline) return {.least = policy_.attempt_timeout};
+  return {.least = policy_.attempt_timeout, .most = std::max(deadline_ - env_.now(), timeout_)};
+}
+
 void Retries::back_off() {
   Duration pause = policy_.pause;
   if (Duration& bound = policy_.jitter; bound > Duration::zero()) {

@@ -42,6 +42,8 @@ class Retries {
   // The timeout for the current attempt, which ends at the deadline at the latest. Before the first
   // call of next() it is the policy's.
   Duration timeout() const { return timeout_; }
+  // The same for Env::call_adaptive(), which may wait longer than the policy says.
+  AdaptiveTimeout adaptive_timeout() const;
   // The number of the current attempt, from 1.
   uint64_t attempt() const { return attempt_; }
   // Blocks for the pause before the next attempt.

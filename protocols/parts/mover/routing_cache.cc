@@ -15,7 +15,8 @@ bool RoutingCache::refresh() {
   wire::GetRouting::Request request;
   request.set_known_epoch(before);
   const NodeId member = members_[refreshes_++ % members_.size()];
-  const auto answer = env_.call<wire::GetRouting>(member, std::move(request), kTimeout);
+  const auto answer =
+      env_.call_adaptive<wire::GetRouting>(member, std::move(request), {.least = kTimeout});
   if (answer && answer->epoch() > epoch()) {
     if (auto fetched = Routing::from_bytes(answer->routing())) routing_ = std::move(fetched);
   }

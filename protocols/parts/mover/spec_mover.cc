@@ -5,6 +5,7 @@
 #include "protocols/parts/mover/words.h"
 #include "protocols/parts/replicated/spec_state_machine.h"
 #include "protocols/raft/spec_group.h"
+#include "sim/run/progress/timing.h"
 #include "sim/run/standard_checks.h"
 
 namespace seedbed::mover {
@@ -132,7 +133,7 @@ std::vector<OptionSpec> option_specs() {
 raft::GroupOptions group_of(const Setup& setup, std::vector<NodeId> members,
                             int32_t snapshot_entries) {
   raft::GroupOptions group =
-      raft::group_options(setup, std::move(members), replicated::kElectionTimeout);
+      raft::group_options(setup, std::move(members), replicated::election_timeout_for(setup));
   group.snapshot_entries = static_cast<uint64_t>(snapshot_entries);
   return group;
 }
@@ -142,7 +143,11 @@ std::vector<NodeId> config_members(const Setup& setup, int32_t replicas) {
 }
 
 LedgerPtr ledger_of(const Setup& setup, const std::function<Watched(const Setup&)>& watch) {
-  return setup.views->get<Ledger>(std::function<Watched()>([&] { return watch(setup); }));
+  return setup.views->get<Ledger>(std::function<Watched()>([&] {
+    Watched watched = watch(setup);
+    watched.extra_time = 40 * excess_delay(setup);
+    return watched;
+  }));
 }
 
 void describe(ProtocolSpec& spec, const Layout& layout, const std::vector<CheckSpec>& own) {

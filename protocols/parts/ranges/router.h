@@ -35,7 +35,7 @@ class Router {
   // Takes note of a range that a split has created.
   void learn(const Descriptor& range) { directory_.learn(range); }
 
-  // Blocks. See calls::call_leader(). A server must answer within 200 ms.
+  // Blocks. See calls::call_leader(). A server should answer within 200 ms.
   template <class Rpc>
   std::optional<typename Rpc::Response> call(RangeId id, const typename Rpc::Request& request,
                                              Duration timeout) {

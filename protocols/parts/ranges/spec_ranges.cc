@@ -1,15 +1,35 @@
 #include "protocols/parts/ranges/spec_ranges.h"
 
+#include <algorithm>
+
 #include "protocols/parts/ranges/checks/invariants.h"
 #include "protocols/parts/replicated/spec_state_machine.h"
 #include "protocols/raft/spec.h"
 #include "protocols/raft/spec_group.h"
 #include "sim/run/components/embedded.h"
+#include "sim/run/progress/timing.h"
+#include "sim/run/scenario.pb.h"
+#include "sim/workload/transactional_client.h"
 
 namespace seedbed::ranges {
 
+Duration wait_for_shared_disk(const Setup& setup) {
+  constexpr Duration kFastSync = 20ms;
+  constexpr int kQueuedSyncs = 8;
+  if (setup.scenario == nullptr) return {};
+  const Duration sync = 1us * setup.scenario->disk().sync_mean_us().max();
+  return kQueuedSyncs * (std::max(sync, kFastSync) - kFastSync);
+}
+
+Duration attempt_timeout(const Setup& setup) {
+  return TransactionalClientOptions().timeout + 80 * excess_delay(setup) +
+         8 * wait_for_shared_disk(setup);
+}
+
 raft::GroupOptions group_options(const Setup& setup, const GroupLimits& limits) {
-  raft::GroupOptions group = raft::group_options(setup, {}, replicated::kElectionTimeout);
+  const Duration election_timeout =
+      replicated::election_timeout_for(setup) + wait_for_shared_disk(setup);
+  raft::GroupOptions group = raft::group_options(setup, {}, election_timeout);
   group.snapshot_entries = limits.snapshot_entries;
   raft::Config& config = group.config;
   if (limits.max_batch_bytes != 0) {

@@ -36,6 +36,12 @@ GroupLimits group_limits(const Options& options) {
 // The options of a range's Raft group, but for its members: set `config.voters` for each range.
 raft::GroupOptions group_options(const Setup& setup, const GroupLimits& limits);
 
+// The ranges of a server share its disk, so a sync waits for those of the others. Returns how much
+// longer that takes than on a fast disk.
+Duration wait_for_shared_disk(const Setup& setup);
+// How long a client runs transactions for one attempt, on the scenario's network and disks.
+Duration attempt_timeout(const Setup& setup);
+
 // Raft's checks and Coherent, on every range that the layout allows.
 std::vector<CheckSpec> raft_checks(const LayoutOf& layout_of);
 

@@ -14,6 +14,7 @@
 #include "protocols/raft/spec_group.h"
 #include "sim/check/payload.h"
 #include "sim/core/join.h"
+#include "sim/run/progress/timing.h"
 
 namespace seedbed::replicated {
 namespace {
@@ -87,6 +88,10 @@ class SameFingerprints final : public Checker {
 };
 
 }  // namespace
+
+Duration election_timeout_for(const Setup& setup) {
+  return kElectionTimeout + 3 * excess_delay(setup);
+}
 
 const std::vector<CheckSpec>& state_machine_checks() {
   static const std::vector<CheckSpec> kChecks = [] {

@@ -9,8 +9,11 @@ namespace seedbed::replicated {
 
 inline constexpr Duration kElectionTimeout = 150ms;
 
+// That timeout as an operator would raise it for the scenario's network and disks.
+Duration election_timeout_for(const Setup& setup);
+
 // Raft's checks, and Coherent: members that have applied the same commands have the same state,
-// also after a snapshot. The group must have kElectionTimeout.
+// also after a snapshot. The group must have kElectionTimeout, or a longer one.
 const std::vector<CheckSpec>& state_machine_checks();
 
 // Extends the `content`, `caption` and `leads` of a protocol that has a group. Raft's answer

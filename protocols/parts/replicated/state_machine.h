@@ -15,6 +15,7 @@
 //   services::FieldList fields() const    optional: lets Coherent name the fields that differ
 #pragma once
 
+#include <algorithm>
 #include <concepts>
 #include <deque>
 #include <functional>
@@ -44,6 +45,7 @@ class StateMachine final : private raft::GroupService {
   StateMachine(Env& env, raft::GroupOptions options, State initial)
       : env_(env),
         report_every_(options.snapshot_entries),
+        longest_wait_(std::max<Duration>(1s, 4 * options.config.election_timeout)),
         state_(std::move(initial)),
         elected_(env.scheduler()),
         member_(env, std::move(options), *this) {}
@@ -82,10 +84,9 @@ class StateMachine final : private raft::GroupService {
   // Blocks until the command is applied. Fails with kUnavailable if it never will be, and with
   // kTimeout if its fate is unknown.
   Result<Outcome> execute(std::string_view command) {
-    constexpr Duration kLongestWait = 1s;
     std::optional<Future<Outcome>> outcome = propose(command);
     if (!outcome) return Error::kUnavailable;
-    return outcome->await(kLongestWait);
+    return outcome->await(longest_wait_);
   }
   // Blocks. If it returns true, state() has every command whose outcome any member had returned
   // before the call (section 6.4).
@@ -160,6 +161,7 @@ class StateMachine final : private raft::GroupService {
 
   Env& env_;
   uint64_t report_every_;
+  Duration longest_wait_;  // for a command to be applied
   State state_;
   uint64_t commands_ = 0;                  // applied to `state_`
   mutable size_t snapshot_bytes_ = 0;      // of the last snapshot that this member took

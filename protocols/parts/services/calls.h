@@ -7,7 +7,6 @@
 #pragma once
 
 #include "protocols/parts/calls/retries.h"
-#include "protocols/parts/calls/round_trip.h"
 #include "sim/world/env.h"
 
 namespace seedbed::services {
@@ -42,7 +41,6 @@ class Pauses {
 struct Errand {
   NodeId to{};
   NodeTime deadline{};
-  calls::RoundTrip* round_trip = nullptr;  // to the target; null: each attempt gets kAnswerTime
 };
 
 // Blocks until a response arrives, and returns it. Fails with kTimeout at the deadline; the request
@@ -53,10 +51,8 @@ Result<typename Rpc::Response> call_until(Env& env, const Site& jitter, const Er
                                           MakeRequest make_request) {
   calls::Retries retries(env, retry_policy(jitter), errand.deadline);
   for (; retries.next(); retries.back_off()) {
-    calls::RoundTrip unknown;
-    calls::RoundTrip& round_trip = errand.round_trip != nullptr ? *errand.round_trip : unknown;
-    auto answer = round_trip.call<Rpc>(env, errand.to, make_request(retries.attempt()),
-                                       {.least = kAnswerTime, .deadline = errand.deadline});
+    auto answer = env.call_adaptive<Rpc>(errand.to, make_request(retries.attempt()),
+                                         retries.adaptive_timeout());
     if (answer) return answer;
   }
   return Error::kTimeout;

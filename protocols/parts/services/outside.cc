@@ -15,9 +15,6 @@ constexpr Site kPostsTwice("services.posts_twice", ChoiceClass::kFault);
 std::optional<Answer> ask_outside(Env& env, const Outside& outside, const PackedStore& store,
                                   uint64_t post) {
   Pauses pauses(env, kJitter);
-  calls::RoundTrip own_round_trip;
-  calls::RoundTrip& round_trip =
-      outside.round_trip != nullptr ? *outside.round_trip : own_round_trip;
   for (uint64_t attempt = 1;; ++attempt) {
     const auto place = store.posts().find(post);
     if (place == store.posts().end()) return std::nullopt;
@@ -26,7 +23,7 @@ std::optional<Answer> ask_outside(Env& env, const Outside& outside, const Packed
     request.token = 0;
     if (attempt > 1) env.reached("services.asked_outside_again");
     const auto answer =
-        round_trip.call<wire::Perform>(env, outside.who, to_wire(request), {.least = kAnswerTime});
+        env.call_adaptive<wire::Perform>(outside.who, to_wire(request), {.least = kAnswerTime});
     const std::optional<Answer> decided = answer ? from_wire(*answer) : std::nullopt;
     const bool final =
         decided && (decided->reply == Reply::kDone || decided->reply == Reply::kRefused);

@@ -3,7 +3,6 @@
 
 #include <optional>
 
-#include "protocols/parts/calls/round_trip.h"
 #include "protocols/parts/services/desk.h"
 #include "protocols/parts/services/packed_store.h"
 #include "protocols/parts/services/rules.h"
@@ -14,7 +13,6 @@ namespace seedbed::services {
 struct Outside {
   NodeId who{};
   const Rules& rules;
-  calls::RoundTrip* round_trip = nullptr;  // to the provider; null: each request measures its own
 };
 
 // Blocks until the provider has executed or refused the outbox entry `post`, and returns its

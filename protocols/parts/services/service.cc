@@ -96,8 +96,7 @@ void Service::commit(const Transaction& transaction) {
 
 void Service::deliver(uint64_t post) {
   if (options_.rules.publishes_only_durable()) machine_.await();
-  const Outside outside{
-      .who = options_.outside, .rules = options_.rules, .round_trip = &to_provider_};
+  const Outside outside{.who = options_.outside, .rules = options_.rules};
   const std::optional<Answer> answer = ask_outside(env_, outside, machine_.state(), post);
   if (!answer) return;
   const auto transaction = settle(machine_.state(), options_.actions, post, *answer);

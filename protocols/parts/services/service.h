@@ -8,7 +8,6 @@
 
 #include <functional>
 
-#include "protocols/parts/calls/round_trip.h"
 #include "protocols/parts/services/desk.h"
 #include "protocols/parts/services/machine.h"
 #include "protocols/parts/services/packed_store.h"
@@ -47,7 +46,6 @@ class Service final : public Process {
   Env& env_;
   ServiceOptions options_;
   machine::DurableMachine<PackedStore> machine_;
-  calls::RoundTrip to_provider_;
 };
 
 // Conversions from and to messages.

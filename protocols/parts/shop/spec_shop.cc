@@ -15,6 +15,8 @@
 #include "sim/check/replicas/work_meter.h"
 #include "sim/core/check.h"
 #include "sim/run/defaults.h"
+#include "sim/run/plan/phases.h"
+#include "sim/run/progress/timing.h"
 #include "sim/run/scenario.pb.h"
 #include "sim/run/standard_checks.h"
 
@@ -27,10 +29,10 @@ struct Row {
   std::unique_ptr<Checker> (*make)(DisksPtr disks);
 };
 
-// The time that a run gives the servers after the clients have finished.
+// A run gives the servers at least this time after the clients have finished.
 Duration settling_time(const Setup& setup) {
   if (setup.scenario == nullptr) return Duration::zero();
-  return std::chrono::milliseconds(VALUE_OR_DEFAULT(setup.scenario->limits(), settle_ms));
+  return settle_time(*setup.scenario) + 20 * excess_delay(setup);
 }
 
 constexpr std::array kRows = {

@@ -168,6 +168,19 @@ void TimelineAudit::judge_likes(const Call& call, int64_t likes) {
 
 // --- The end of the run ---
 
+WorkLeft TimelineAudit::work_left() const {
+  WorkLeft left{.unit = "pending fan-outs and missing likes"};
+  if (!is_healed_) return left;
+  left.amount = model_.pending().size();
+  left.steps_done = fanned_out_since_healing_.size();
+  for (const auto& [post, tally] : likes_) {
+    uint64_t most = 0;
+    for (const auto& [server, disk] : disks_) most = std::max(most, disk.likes.state().count(post));
+    for (const auto& [server, disk] : disks_) left.amount += most - disk.likes.state().count(post);
+  }
+  return left;
+}
+
 void TimelineAudit::on_end(const TraceEvent& event) {
   const bool is_quiet = is_healed_ && event.time >= last_progress_ + quiet_time_;
   if (is_quiet) compare_likes(event);

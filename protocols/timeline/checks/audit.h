@@ -16,6 +16,7 @@
 #include "protocols/timeline/core/feeds.h"
 #include "protocols/timeline/likes.h"
 #include "sim/check/audit.h"
+#include "sim/check/replicas/work_meter.h"
 
 namespace seedbed::timeline {
 
@@ -34,7 +35,7 @@ inline constexpr std::string_view kEdgeInvalidated = "EdgeInvalidated";
 inline constexpr std::string_view kFanOutLag = "TL-W1";
 inline constexpr std::string_view kStaleEdge = "TL-W2";
 
-class TimelineAudit final : public Audit {
+class TimelineAudit final : public Audit, public WorkMeter {
  public:
   // Without faults, the fan-out and the likes must make progress within `quiet_time`.
   TimelineAudit(const Config& config, Duration quiet_time);
@@ -42,6 +43,8 @@ class TimelineAudit final : public Audit {
   EventKinds interests() const override;
   bool needs(Topic topic) const override;
   void on_event(const TraceEvent& event) override;
+  WorkLeft work_left() const override;
+  Duration longest_pause() const override { return quiet_time_; }
 
  private:
   struct Call {

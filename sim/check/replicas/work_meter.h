@@ -52,11 +52,16 @@ struct WorkMeters {
   std::vector<Entry> all;
 };
 
+// Lists `meter` among the meters of `views`. A checker must show it the run's events.
+inline void add_meter(std::string_view check, const WorkMeter& meter, SharedViews& views) {
+  views.get<WorkMeters>()->all.push_back({.check = std::string(check), .meter = &meter});
+}
+
 // Lists `checker`, which must also be a WorkMeter, among the meters of `views`, and returns it.
 inline std::unique_ptr<Checker> metered(std::unique_ptr<Checker> checker, SharedViews& views) {
   const auto* meter = dynamic_cast<const WorkMeter*>(checker.get());
   CHECK(meter != nullptr);
-  views.get<WorkMeters>()->all.push_back({.check = checker->name(), .meter = meter});
+  add_meter(checker->name(), *meter, views);
   return checker;
 }
 

@@ -26,7 +26,7 @@ bool is_finding(const Scenario& scenario, const RunResult& result) {
 // The scenario's time to finish is meant for the backlog that its own faults leave. An explorer's
 // denser faults may leave all operations for the end. The bound on the first answer stays.
 void allow_for_backlog(Scenario& scenario) {
-  if (ends_by_progress(scenario) && !scenario.data.limits().has_finish_ms()) return;
+  if (extends_clients_deadline(scenario)) return;
   constexpr int64_t kFactor = 4;
   const int64_t finish_ms =
       kFactor * (finish_bound(scenario.data) + faults_end(scenario.data)) / 1ms;

@@ -3,6 +3,7 @@
 //   2. After the healing, the clients never all wait for longer than recovery_ms and one latency.
 //   3. The samples miss the usual latency at most twice.
 //   4. Each server that is not lost misses it at most twice with its replies to the samples.
+//   5. The concurrent samples miss concurrent_latency_ms at most twice.
 #include "sim/run/availability/responsive_check.h"
 
 #include <fmt/format.h>
@@ -57,6 +58,7 @@ class ResponsiveChecker final : public Checker {
       if (conditions_.healing()) follow_message(event);
     } else if (event.kind == EventKind::kReached) {
       if (event.id == kSamplingBegins.hash()) is_sampling_ = must_recover();
+      if (event.id == kConcurrentSamplingBegins.hash()) begin_concurrent_samples();
     } else if (event.kind == EventKind::kEnd) {
       judge_open_operations(event);
       judge_open_requests(event);
@@ -111,6 +113,25 @@ class ResponsiveChecker final : public Checker {
     return (is_degraded ? promise_.degraded_latency_ms() : promise_.latency_ms()) * 1ms;
   }
 
+  std::string_view usual_latency_field() const {
+    return conditions_.has_lost_nodes() ? "degraded_latency_ms" : "latency_ms";
+  }
+
+  // The bound on each sample, and the field that states it.
+  std::pair<Duration, std::string_view> sample_bound() const {
+    const bool is_degraded = conditions_.has_lost_nodes();
+    const Duration concurrent = promise_.concurrent_latency_ms() * 1ms;
+    if (are_samples_concurrent_ && (!is_degraded || concurrent >= usual_latency()))
+      return {concurrent, "concurrent_latency_ms"};
+    return {usual_latency(), usual_latency_field()};
+  }
+
+  void begin_concurrent_samples() {
+    are_samples_concurrent_ = promise_.concurrent_latency_ms() > 0;
+    sample_misses_ = 0;
+    slow_samples_.clear();
+  }
+
   bool must_recover() const {
     return conditions_.is_healed() && usual_latency() > Duration::zero();
   }
@@ -160,11 +181,13 @@ class ResponsiveChecker final : public Checker {
       evaluated();
       const Duration waited = now.time - asked.time;
       if (waited <= promise_.planned_pause_ms() * 1ms) return;
-      report(now, {asked.as_fact(), end_of_wait(now, asked, waited)},
-             {.actual = fmt::format("{} had no answer for {} ms in a run without a failure",
-                                    client_name(asked.client), waited / 1ms),
-              .expected = fmt::format("a pause of at most {} ms for a planned operation",
-                                      promise_.planned_pause_ms())});
+      report(
+          now, {asked.as_fact(), end_of_wait(now, asked, waited)},
+          {.actual = fmt::format("{} had no answer for {} ms in a run without a failure",
+                                 client_name(asked.client), waited / 1ms),
+           .expected = fmt::format(
+               "a pause of at most {} ms for a planned operation (availability.planned_pause_ms)",
+               promise_.planned_pause_ms())});
     } else if (must_recover() && !conditions_.is_lost(asked.client)) {
       evaluated();
       const Duration waited =
@@ -172,10 +195,12 @@ class ResponsiveChecker final : public Checker {
                                conditions_.healing()->time});
       const Duration bound = promise_.recovery_ms() * 1ms + usual_latency();
       if (waited <= bound) return;
-      report(now, {asked.as_fact(), end_of_wait(now, asked, waited)},
-             {.actual = fmt::format("no client had an answer for {} ms after the faults were over",
-                                    waited / 1ms),
-              .expected = fmt::format("an answer within {} ms", bound / 1ms)});
+      report(
+          now, {asked.as_fact(), end_of_wait(now, asked, waited)},
+          {.actual = fmt::format("no client had an answer for {} ms after the faults were over",
+                                 waited / 1ms),
+           .expected = fmt::format(
+               "an answer within {} ms (availability.recovery_ms and one latency)", bound / 1ms)});
     }
   }
 
@@ -183,12 +208,13 @@ class ResponsiveChecker final : public Checker {
     return {now.index, now.time, asked.client, fmt::format("has waited for {} ms", waited / 1ms)};
   }
 
-  // Rule 3. A sample that takes twice the usual latency misses it twice.
+  // Rules 3 and 5. A sample that takes twice the usual latency misses it twice.
   void judge_sample(const TraceEvent& returned, const ClientState& client, bool is_answer) {
     const Invocation& asked = *client.open;
     const Duration took = returned.time - asked.time;
+    const auto [bound, field] = sample_bound();
     const int64_t misses =
-        std::max<int64_t>(took / usual_latency(), is_answer || client.renews_route ? 0 : 1);
+        std::max<int64_t>(took / bound, is_answer || client.renews_route ? 0 : 1);
     if (misses == 0 || follows_late_message(asked.time, returned.time)) return;
     const std::string outcome = fmt::format("{} {} {} ms", with_article(asked.function),
                                             is_answer ? "took" : "failed after", took / 1ms);
@@ -196,11 +222,15 @@ class ResponsiveChecker final : public Checker {
     slow_samples_.push_back(fact(returned, outcome));
     sample_misses_ += misses;
     if (sample_misses_ <= kToleratedMisses) return;
-    report(returned, slow_samples_,
-           {.actual = fmt::format("{}, although it ran alone, {} ms after the faults were over",
-                                  outcome, (asked.time - conditions_.healing()->time) / 1ms),
-            .expected = fmt::format("the usual latency of {} ms, from {} ms after the faults",
-                                    usual_latency() / 1ms, promise_.recovery_ms())});
+    report(
+        returned, slow_samples_,
+        {.actual = fmt::format(
+             "{}, although {}, {} ms after the faults were over", outcome,
+             are_samples_concurrent_ ? "the operations beside it had other keys" : "it ran alone",
+             (asked.time - conditions_.healing()->time) / 1ms),
+         .expected = fmt::format(
+             "the usual latency of {} ms (availability.{}), from {} ms after the faults",
+             bound / 1ms, field, promise_.recovery_ms())});
   }
 
   void follow_message(const TraceEvent& event) {
@@ -213,7 +243,7 @@ class ResponsiveChecker final : public Checker {
       return;
     }
     client->second.renews_route |= client->second.routes.emplace(event.peer, event.name).second;
-    if (!is_sampling_) return;
+    if (!is_sampling_ || are_samples_concurrent_) return;
     const std::string_view rpc = rpc_named_by(event.name, kRequestSuffix);
     if (rpc.empty() || is_exempt(rpc) || !client->second.open) return;
     requests_.push_back(
@@ -262,7 +292,8 @@ class ResponsiveChecker final : public Checker {
           {.index = sent.event}, facts,
           {.actual = fmt::format("{} is reachable, but did not reply to {} requests in time",
                                  server_name(server), facts.size()),
-           .expected = fmt::format("a reply within {} ms", usual_latency() / 1ms)});
+           .expected = fmt::format("a reply within {} ms (availability.{})", usual_latency() / 1ms,
+                                   usual_latency_field())});
     }
   }
 
@@ -279,6 +310,7 @@ class ResponsiveChecker final : public Checker {
   std::map<NodeId, ClientState> clients_;
   Time last_answer_{};  // to any client
   bool is_sampling_ = false;
+  bool are_samples_concurrent_ = false;
   int64_t sample_misses_ = 0;
   std::vector<Fact> slow_samples_;
   std::vector<Request> requests_;  // of samples, without a timely reply; in the order of sending

@@ -15,6 +15,8 @@ namespace seedbed {
 inline constexpr std::string_view kResponsive = "Responsive";
 // The operations that clients invoke after this probe are samples.
 inline constexpr ProbeName kSamplingBegins("latency sampled");
+// After this one, several samples run at once.
+inline constexpr ProbeName kConcurrentSamplingBegins("concurrent latency sampled");
 
 CheckSpec responsive_check();
 

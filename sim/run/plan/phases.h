@@ -40,7 +40,8 @@ inline Duration setup_bound(const run::Scenario& data) {
 }
 // The quiet time after the clients are done.
 inline Duration settle_time(const run::Scenario& data) {
-  return std::chrono::milliseconds(VALUE_OR_DEFAULT(data.limits(), settle_ms));
+  if (data.limits().has_settle_ms()) return std::chrono::milliseconds(data.limits().settle_ms());
+  return std::chrono::milliseconds(VALUE_OR_DEFAULT(data.limits(), min_settle_ms));
 }
 
 }  // namespace seedbed

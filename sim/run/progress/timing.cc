@@ -15,14 +15,27 @@ namespace {
 
 constexpr ProbeName kUnmetTiming = "timing assumption broken";
 
-std::optional<Objection> unmet_timing_of(const ProtocolSpec& protocol, const Setup& setup) {
-  if (protocol.unmet_timing) return protocol.unmet_timing(setup);
-  for (const auto& component : setup.components) {
-    const auto& unmet_timing = component->scenario.protocol->unmet_timing;
-    std::optional<Objection> unmet = unmet_timing ? unmet_timing(component->setup) : std::nullopt;
-    if (!unmet) continue;
-    unmet->field = fmt::format("component[{}].{}", component->name, unmet->field);
+// Its own, or else that of a component which it uses.
+std::optional<Objection> unmet_timing_of(const Component& component) {
+  const auto& unmet_timing = component.scenario.protocol->unmet_timing;
+  if (auto unmet = unmet_timing ? unmet_timing(component.setup) : std::nullopt) {
+    unmet->field = fmt::format("component[{}].{}", component.name, unmet->field);
     return unmet;
+  }
+  for (const auto& used : component.setup.components) {
+    if (auto unmet = unmet_timing_of(*used)) return unmet;
+  }
+  return std::nullopt;
+}
+
+// One that can explain a failure of `check`. Without a check, that of any component does.
+std::optional<Objection> unmet_timing_of(const ProtocolSpec& protocol, const Setup& setup,
+                                         std::string_view check = {}) {
+  if (protocol.unmet_timing) return protocol.unmet_timing(setup);
+  const ComponentSpec* owner = component_of(protocol, check);
+  for (const auto& component : setup.components) {
+    if (owner != nullptr && owner->name != component->name) continue;
+    if (auto unmet = unmet_timing_of(*component)) return unmet;
   }
   return std::nullopt;
 }
@@ -33,15 +46,32 @@ std::string delays_text(int count, std::string_view delay, int64_t microseconds)
                      microseconds / 1000, microseconds % 1000 / 100);
 }
 
+// The mean, between the nodes that are furthest apart.
+Duration round_trip_time(const run::Scenario& data) {
+  const run::Network& network = data.network();
+  const Duration latency =
+      1us * std::max(VALUE_OR_DEFAULT(network, latency_mean_us), network.latency_min_us());
+  return 2 * latency + (data.zones() > 1 ? network.zone_round_trip_ms() : 0) * 1ms;
+}
+
+Duration sync_time(const run::Scenario& data) {
+  return 1us * VALUE_OR_DEFAULT(data.disk(), sync_mean_us).max();
+}
+
 }  // namespace
+
+Duration excess_delay(const Setup& setup) {
+  constexpr Duration kAllowed = 50ms;
+  if (setup.scenario == nullptr) return {};
+  const Duration step = round_trip_time(*setup.scenario) + sync_time(*setup.scenario);
+  return std::max(step, kAllowed) - kAllowed;
+}
 
 std::optional<Objection> first_unfit_timeout(const Setup& setup,
                                              const std::vector<TimeoutNeed>& needs) {
-  const run::Network& network = setup.scenario->network();
-  const int64_t latency_us =
-      std::max(VALUE_OR_DEFAULT(network, latency_mean_us), network.latency_min_us());
-  const int64_t round_trip_us = 2 * latency_us;
-  const int64_t sync_us = VALUE_OR_DEFAULT(setup.scenario->disk(), sync_mean_us).max();
+  if (setup.scenario == nullptr) return std::nullopt;
+  const int64_t round_trip_us = round_trip_time(*setup.scenario) / 1us;
+  const int64_t sync_us = sync_time(*setup.scenario) / 1us;
   const int64_t bound_ms = setup.liveness_bound / 1ms;
   for (const TimeoutNeed& need : needs) {
     if (need.expiries > 0 && need.expiries * need.value_ms >= bound_ms) {
@@ -61,6 +91,13 @@ std::optional<Objection> first_unfit_timeout(const Setup& setup,
   return std::nullopt;
 }
 
+std::optional<Objection> timeout_below_period(const TimeoutNeed& timeout, const Period& period) {
+  if (timeout.value_ms > period.value_ms) return std::nullopt;
+  return Objection{.field = fmt::format("options.{}", timeout.option),
+                   .what = fmt::format("is {}, but must be above options.{} = {}", timeout.value_ms,
+                                       period.option, period.value_ms)};
+}
+
 void announce_unmet_timing(const Scenario& scenario, const Setup& setup, EventStream& stream) {
   if (!unmet_timing_of(*scenario.protocol, setup)) return;
   stream.emit(
@@ -74,7 +111,8 @@ void excuse_by_timing(RunResult& result, const Scenario& scenario, const Setup& 
   if (!lacks_progress && result.verdict != Verdict::kInconclusive) return;
   const auto is_announcement = [](const auto& probe) { return probe.first == kUnmetTiming.text(); };
   if (std::ranges::none_of(result.probes, is_announcement)) return;
-  const std::optional<Objection> unmet = unmet_timing_of(*scenario.protocol, setup);
+  const std::optional<Objection> unmet =
+      unmet_timing_of(*scenario.protocol, setup, result.reason_check);
   if (!unmet) return;
   add_to_reason(result, fmt::format("{} {}", unmet->field, unmet->what));
   if (!lacks_progress) return;

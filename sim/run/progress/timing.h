@@ -21,6 +21,11 @@ class EventStream;
 struct RunResult;
 struct Scenario;
 
+// The constants of the built-in systems and their checks allow 50 ms for a round trip and a sync.
+// Returns how much longer these take in the scenario, or zero. A bound that is no option adds this
+// for each step that it waits for.
+Duration excess_delay(const Setup& setup);
+
 // An option in milliseconds, and the delays for which it must leave time. Delays vary, so these
 // should be twice the ones that the option waits for.
 struct TimeoutNeed {
@@ -46,6 +51,14 @@ inline TimeoutNeed election_timeout(int64_t value_ms) {
 // its limits.progress_ms.
 std::optional<Objection> first_unfit_timeout(const Setup& setup,
                                              const std::vector<TimeoutNeed>& needs);
+
+struct Period {
+  std::string_view option;  // "heartbeat_ms"
+  int64_t value_ms = 0;
+};
+
+// Objects unless `timeout` is longer than the period of the messages that renew it.
+std::optional<Objection> timeout_below_period(const TimeoutNeed& timeout, const Period& period);
 
 // Call it before the end of a run. Emits a probe if the scenario breaks a timing assumption. The
 // traces of earlier releases lack the probe, and so keep their verdicts.

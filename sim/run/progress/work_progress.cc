@@ -8,6 +8,7 @@
 #include "sim/run/components/components.h"
 #include "sim/run/plan/phases.h"
 #include "sim/run/progress/reason.h"
+#include "sim/run/progress/timing.h"
 
 namespace seedbed {
 namespace {
@@ -16,6 +17,14 @@ constexpr Duration kWorkSamplePeriod = 100ms;
 
 bool has_answer(const TraceEvent& returned) {
   return outcome_from(returned.value) == Outcome::kOk || response_from(returned).is_answer();
+}
+
+bool clocks_need_deadlines(const Scenario& scenario) {
+  if (scenario.data.clocks().max_drift_ppm() == 0) return false;
+  return scenario.protocol->clock_bound_needs_deadlines ||
+         std::ranges::any_of(scenario.protocol->components, [](const ComponentSpec& component) {
+           return component.protocol->clock_bound_needs_deadlines;
+         });
 }
 
 }  // namespace
@@ -28,8 +37,17 @@ bool ends_by_progress(const Scenario& scenario) {
   });
 }
 
+bool extends_clients_deadline(const Scenario& scenario) {
+  return ends_by_progress(scenario) && !scenario.data.limits().has_finish_ms() &&
+         !clocks_need_deadlines(scenario);
+}
+
 WorkProgress::WorkProgress(const Scenario* scenario, const Setup* setup)
-    : data_(scenario->data), setup_(*setup) {
+    : data_(scenario->data),
+      setup_(*setup),
+      extends_clients_deadline_(extends_clients_deadline(*scenario)),
+      extends_servers_deadline_(!data_.limits().has_settle_ms() &&
+                                !clocks_need_deadlines(*scenario)) {
   track(setup_, nullptr);
   for (const auto& component : setup_.components) track(component->setup, component.get());
 }
@@ -68,7 +86,7 @@ void WorkProgress::on_event(const TraceEvent& event) {
   measure_anew(event.time);  // the operation may have given the servers more to do
   if (!has_answer(event)) return;
   last_answer_ = event.time;
-  if (scheduler_ != nullptr && !data_.limits().has_finish_ms())
+  if (scheduler_ != nullptr && extends_clients_deadline_)
     scheduler_->extend_time_limit(event.time + progress_bound(data_));
 }
 
@@ -96,7 +114,14 @@ void WorkProgress::sample(Time now) {
 
 void WorkProgress::await_servers() {
   CHECK(scheduler_ != nullptr);
-  if (data_.limits().has_settle_ms()) return;
+  if (!extends_servers_deadline_) return;
+  // Checks of the final state allow for the excess delay of up to this many steps. They could not
+  // fail in a run that ends sooner.
+  constexpr int kLongestCheckSteps = 40;
+  if (const Duration extra = kLongestCheckSteps * excess_delay(setup_); extra > Duration::zero()) {
+    scheduler_->extend_time_limit(scheduler_->now() + extra + kWorkSamplePeriod);
+    scheduler_->sleep(extra);
+  }
   const auto may_advance = [this](const Tracked& work) {
     return scheduler_->now() < work.stalls_at() && work.entry.meter->work_left().amount > 0;
   };
@@ -118,11 +143,11 @@ std::string WorkProgress::bound_on_clients(const RunResult& result) const {
     return fmt::format("no operation was answered in the last {} ms (limits.progress_ms = {})",
                        silence / 1ms, progress_bound(data_) / 1ms);
   }
-  if (!data_.limits().has_finish_ms()) return {};  // the trace of an earlier release
+  if (extends_clients_deadline_) return {};  // the trace of an earlier release
   return fmt::format(
       "the work was still advancing when limits.finish_ms = {} ended the run, {} ms after the last "
       "answer",
-      data_.limits().finish_ms(), silence / 1ms);
+      finish_bound(data_) / 1ms, silence / 1ms);
 }
 
 std::string WorkProgress::bound_on_servers(const RunResult& result) const {
@@ -131,7 +156,7 @@ std::string WorkProgress::bound_on_servers(const RunResult& result) const {
   if (work == tracked_.end()) return {};
   const WorkLeft left = work->entry.meter->work_left();
   if (left.amount == 0) return {};
-  if (!data_.limits().has_settle_ms()) {
+  if (extends_servers_deadline_) {
     const Duration standstill = result.end - work->since;
     if (result.end < work->stalls_at()) return {};  // the trace of an earlier release
     return fmt::format("the {} have not become fewer for {} ms (limits.progress_ms = {})",
@@ -140,7 +165,7 @@ std::string WorkProgress::bound_on_servers(const RunResult& result) const {
   if (!work->has_fallen) return {};  // it stood still in the later half of the quiet time
   return fmt::format(
       "the work was still advancing when limits.settle_ms = {} ended the run ({}: {})",
-      data_.limits().settle_ms(), left.unit, left.amount);
+      settle_time(data_) / 1ms, left.unit, left.amount);
 }
 
 void WorkProgress::name_the_bound(RunResult& result) const {

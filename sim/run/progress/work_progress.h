@@ -29,6 +29,8 @@ namespace seedbed {
 
 // True if the protocol asks for that, or each of the components does.
 bool ends_by_progress(const Scenario& scenario);
+// True if it does, and neither the scenario nor its clocks bind the clients to a deadline.
+bool extends_clients_deadline(const Scenario& scenario);
 
 class WorkProgress final : public EventSink {
  public:
@@ -45,7 +47,7 @@ class WorkProgress final : public EventSink {
   // From now on, each answer after the faults extends the time limit of `scheduler`.
   void control(Scheduler& scheduler) { scheduler_ = &scheduler; }
   // Blocks until no work is left, or until all that is left has stopped shrinking. Returns at once
-  // if the scenario states limits.settle_ms. Call control() first.
+  // if the servers' deadline is binding. Call control() first.
   void await_servers();
   // If the run has failed because its time was over, adds to the reason which limit that was, and
   // whether the work was still advancing.
@@ -105,6 +107,8 @@ class WorkProgress final : public EventSink {
 
   const run::Scenario& data_;
   const Setup& setup_;
+  bool extends_clients_deadline_;
+  bool extends_servers_deadline_;
   Scheduler* scheduler_ = nullptr;
   std::vector<Tracked> tracked_;
   std::deque<ComponentSink> component_sinks_;

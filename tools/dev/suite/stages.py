@@ -56,6 +56,15 @@ def check_code(is_full: bool, results: Results) -> bool:
     return True
 
 
+def run_in_other_worlds(results: Results) -> bool:
+    builds.build_release(["seedbed"], results)
+    check = checks.Check("correct systems on other networks, disks and loads",
+                         ["env", f"SEEDBED={builds.folder_of('release')}/bin/seedbed",
+                          "tools/dev/other_worlds", "--draws=3000", "--first=100001"])
+    checks.run_checks("3,000 runs in other worlds", [check], results)
+    return True
+
+
 def is_compiled(test: str) -> bool:
     """seedbed_test() gives its tests the names PROGRAM:Suite.Test. The others are scripts."""
     return ":" in test
@@ -88,6 +97,7 @@ def stages_of(mode: str) -> list[Stage]:
             Stage("snapshots", partial(sanitizers.run_snapshots_under_one_sanitizer, is_full)),
         ]
     if is_full:
-        stages += [Stage("clang", platforms.compare_with_clang),
+        stages += [Stage("worlds", run_in_other_worlds),
+                   Stage("clang", platforms.compare_with_clang),
                    Stage("newest", platforms.compare_with_newest_toolchain)]
     return stages

@@ -59,7 +59,7 @@ class Completes final : public LedgerCheck {
     const Duration wait = config.routing().next.empty()           ? schedule_.interval
                           : config.move().phase == Phase::kVerify ? ledger().watched().options.soak
                                                                   : Duration::zero();
-    if (stalled <= wait + kLongestStep) return;
+    if (stalled <= wait + kLongestStep + ledger().watched().extra_time) return;
     fail(end, fmt::format(
                   "change {} of {} has made no progress for {} ms after healing, in the phase {}",
                   config.changes() + 1, schedule_.changes, stalled / 1ms,

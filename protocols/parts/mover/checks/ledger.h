@@ -35,6 +35,7 @@ struct Watched {
   std::vector<WatchedStore> stores;  // store 1, store 2 and so on
   MoveOptions options = MoveOptions();
   bool retires_stores = true;  // servers stop a store that has left the routing
+  Duration extra_time{};       // for each step of a move, on a slow network or slow disks
 };
 
 // A key's value after one write.

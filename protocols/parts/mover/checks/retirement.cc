@@ -78,10 +78,11 @@ class Retired final : public LedgerCheck {
   }
 
   void judge_message(const TraceEvent& event) {
-    if (!quiet_since_ || event.time - *quiet_since_ <= kTimeToRetire || has_failed_) return;
+    const Duration allowed = kTimeToRetire + ledger().watched().extra_time;
+    if (!quiet_since_ || event.time - *quiet_since_ <= allowed || has_failed_) return;
     for (const auto& [store, left] : left_) {
       const std::string& name = ledger().store(store).name;
-      if (event.time - left.time <= kTimeToRetire || !within_component(name, event)) continue;
+      if (event.time - left.time <= allowed || !within_component(name, event)) continue;
       if (!can_learn_routing(event.node)) continue;
       has_failed_ = true;
       const std::string actual = fmt::format("n{} still runs {}", number(event.node), name);
