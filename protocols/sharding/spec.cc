@@ -17,7 +17,6 @@
 #include "protocols/sharding/shard.h"
 #include "protocols/sharding/words.h"
 #include "sim/run/options.h"
-#include "sim/run/progress/timing.h"
 #include "sim/run/standard_checks.h"
 
 namespace seedbed::sharding {
@@ -186,22 +185,13 @@ std::vector<Embedded> groups_of(const Setup& setup) {
   return groups;
 }
 
-// A cutover fences the source, drains it and logs the switch, or else is rolled back.
-std::optional<Objection> unmet_timing(const Setup& setup) {
-  const auto& options = setup.options_as<wire::Options>();
-  return first_unfit_timeout(setup, {{.option = "max_pause_ms",
-                                      .value_ms = options.max_pause_ms(),
-                                      .round_trips = 12,
-                                      .syncs = 6}});
-}
-
 }  // namespace
 
 ProtocolSpec spec() {
   ProtocolSpec spec{.name = "sharding",
                     .summary = "key-value store on many Raft groups, resharded under load"};
   spec.ends_by_progress = true;
-  spec.unmet_timing = unmet_timing;
+  spec.unmet_timing = mover::unmet_timing<wire::Options>;
   declare_options<wire::Options, option_specs>(spec);
   spec.objects_to = objects_to;
   spec.survives = survives;

@@ -3,12 +3,14 @@
 
 #include <chrono>
 #include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "protocols/parts/mover/checks/invariants.h"
 #include "protocols/parts/mover/coordinator.h"
 #include "sim/run/components/embedded.h"
+#include "sim/run/progress/timing.h"
 #include "sim/run/protocol.h"
 
 namespace seedbed::mover {
@@ -46,6 +48,16 @@ CoordinatorOptions coordinator_options(const Setup& setup, const MoveOptions& mo
   all.move = move;
   all.crash_after_record = static_cast<uint64_t>(options.crash_after_record());
   return all;
+}
+
+// A cutover fences the source, drains it and logs the switch, or else is rolled back.
+template <class Options>
+std::optional<Objection> unmet_timing(const Setup& setup) {
+  const auto& options = setup.options_as<Options>();
+  return first_unfit_timeout(setup, {{.option = "max_pause_ms",
+                                      .value_ms = options.max_pause_ms(),
+                                      .round_trips = 12,
+                                      .syncs = 6}});
 }
 
 // A system as its checks see it.

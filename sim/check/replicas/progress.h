@@ -5,7 +5,8 @@
 // specification requires (Response::refused). A client that asked in vain until the bound was over
 // is a liveness failure, which is not a violation: nothing wrong was said, only too little. So is
 // one that asked before the `heal` event and still waits when the bound is over. A client that
-// stopped asking earlier without an answer leaves the check inconclusive.
+// stopped asking earlier without an answer leaves the check inconclusive. A client that has had
+// nothing to ask gets at least a quarter of the bound from its first invocation.
 #pragma once
 
 #include <map>

@@ -2,7 +2,8 @@
 //
 // Invariants:
 //   1. A fast route becomes slow only by two slow answers whose calls did not overlap. One pause of
-//      the peer, or one delayed message, therefore changes no timeout.
+//      the peer, or one delayed message, therefore changes no timeout. Only a new route needs
+//      just one slow answer, if another route is slow already.
 //   2. One answer at most doubles the round trip of a slow route.
 #include "sim/world/links/round_trips.h"
 
