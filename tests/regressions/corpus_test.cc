@@ -165,6 +165,17 @@ TEST(Corpus, RetriesDoNotKeepTheDiskOfTheOutboxBusy) {
   EXPECT_EQ(result.verdict, Verdict::kPass) << result.reason;
 }
 
+// The server after the leader is cut off, so a client that moves on loses a whole timeout.
+TEST(Corpus, AClientOfRaftStaysWithABusyLeader) {
+  const RunResult result = replay_kept("busy_leader.repro");
+  EXPECT_EQ(result.verdict, Verdict::kPass) << result.reason;
+}
+
+TEST(Corpus, OneLostBatchDoesNotMakeTheServersOfCalvinExitInTurn) {
+  const RunResult result = replay_kept("exits_in_turn.repro");
+  EXPECT_EQ(result.verdict, Verdict::kPass) << result.reason;
+}
+
 TEST(Corpus, HasEveryPlantedBug) {
   std::set<std::string> kept;
   for (const Reproducer& reproducer : corpus()) {

@@ -13,6 +13,7 @@ constexpr Site kSlowWorker("calvin.slow_worker", ChoiceClass::kFault);
 
 // Schedules and executes everything that is ready.
 void Server::advance() {
+  if (exiting_) return;
   if (scheduler_.is_void())
     return exit_to_recover("calvin.gave_up", "it has executed what no log has");
   if (comparison_.differs()) {
@@ -33,7 +34,17 @@ void Server::advance() {
 void Server::exit_to_recover(ProbeName probe, std::string_view why) {
   if (std::exchange(exiting_, true)) return;
   env_.reached(probe);
-  env_.spawn("give up", [this, why] { env_.fail_stop(why); });
+  env_.spawn("give up", [this, why] {
+    if (scheduler_.is_void()) await_proposed_batches();
+    env_.fail_stop(why);
+  });
+}
+
+// Other partitions have executed the batches that this leader has proposed. If its exit lost them,
+// their servers would have to exit in turn, and could lose their own batches, without end.
+void Server::await_proposed_batches() {
+  const NodeTime deadline = env_.now() + options_.patience;
+  while (leads_ && log_.last() < opened_ && env_.now() < deadline) env_.sleep(options_.epoch);
 }
 
 void Server::apply_effects(const Effects& effects) {

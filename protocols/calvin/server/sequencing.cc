@@ -115,7 +115,7 @@ Result<std::vector<Value>> Server::ask_for_values(Partition partition,
 
 void Server::run_sequencer() {
   constexpr Duration kShortest = 1ms;
-  for (;;) {
+  while (!exiting_) {
     if (!leads_) {
       forward_to_leader();
       requested_.wait_for(sequencer_.is_empty() ? kForever : SequencerOptions().again);

@@ -89,7 +89,7 @@ class Server final : public Process, private raft::GroupService {
   Result<std::vector<Value>> peek(const std::vector<std::string>& keys, bool ask_others);
   Result<std::vector<Value>> ask_for_values(Partition partition,
                                             const std::vector<std::string>& keys);
-  [[noreturn]] void run_sequencer();
+  void run_sequencer();
   void resequence(Request request);
 
   Duration until_next_epoch();
@@ -123,6 +123,7 @@ class Server final : public Process, private raft::GroupService {
   // --- execution.cc ---
   void advance();
   void exit_to_recover(ProbeName probe, std::string_view why);
+  void await_proposed_batches();  // Blocks.
   void apply_effects(const Effects& effects);
   void execute(const TxnId& id);
   void report(const TxnId& id, const Outcome& outcome);

@@ -30,6 +30,7 @@ std::optional<wire::ClientCommand::Response> Connection::execute(const Command& 
                                                                  NodeTime deadline) {
   wire::ClientCommand::Request request;
   request.set_command(encode(command));
+  bool follows_hint = false;
   calls::Retries retries(env_, {.attempt_timeout = timeout_, .pause = kPause}, deadline);
   for (bool asks = timeout_ > Duration::zero(); asks; asks = retries.next()) {
     const NodeId asked = leader_.server();
@@ -37,7 +38,14 @@ std::optional<wire::ClientCommand::Response> Connection::execute(const Command& 
     if (answer && answer->reply() == wire::REPLY_EXECUTED) return *std::move(answer);
     // Another fiber may have found the leader meanwhile. A late timeout must not discard it.
     if (!answer && leader_.server() != asked) continue;
-    if (!leader_.redirect(NodeId{answer ? answer->leader() : 0})) retries.back_off();
+    // A busy leader may be one that is cut off, so the client asks around. If another server names
+    // it too, the client stays: a detour over a dead server would cost it every free place.
+    if (follows_hint && answer && answer->reply() == wire::REPLY_BUSY) {
+      retries.back_off();
+      continue;
+    }
+    follows_hint = leader_.redirect(NodeId{answer ? answer->leader() : 0});
+    if (!follows_hint) retries.back_off();
   }
   return std::nullopt;
 }
