@@ -9,7 +9,7 @@
 
 #include "protocols/parts/final_reads/final_reads.pb.h"
 #include "sim/core/join.h"
-#include "sim/world/display/shown_state.h"
+#include "sim/world/shown_state.h"
 
 namespace seedbed::crdt_counter {
 namespace {

@@ -2,7 +2,7 @@
 
 #include "protocols/maelstrom/maelstrom.pb.h"
 #include "sim/core/check.h"
-#include "sim/world/display/shown_state.h"
+#include "sim/world/shown_state.h"
 
 namespace seedbed::maelstrom {
 

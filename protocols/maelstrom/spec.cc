@@ -11,7 +11,7 @@
 #include "protocols/maelstrom/workloads/kind.h"
 #include "sim/check/isolation/isolation_level.h"
 #include "sim/programs/checks/checks.h"
-#include "sim/run/plan/program_roles.h"
+#include "sim/run/roles/program_roles.h"
 #include "sim/run/scenario.pb.h"
 
 namespace seedbed::maelstrom {

@@ -13,8 +13,8 @@
 #include "sim/programs/node/role_rules.h"
 #include "sim/programs/node/supervision.h"
 #include "sim/run/plan/nodes.h"
-#include "sim/run/plan/program_roles.h"
-#include "sim/run/plan/setup_phase.h"
+#include "sim/run/roles/program_roles.h"
+#include "sim/run/roles/setup_phase.h"
 #include "sim/run/scenario.pb.h"
 
 namespace seedbed::maelstrom {

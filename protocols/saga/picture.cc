@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "sim/core/join.h"
-#include "sim/world/display/shown_state.h"
+#include "sim/world/shown_state.h"
 
 namespace seedbed::saga {
 namespace {

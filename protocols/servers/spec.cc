@@ -29,10 +29,10 @@
 #include "sim/programs/records/words.h"
 #include "sim/run/branch/command_start.h"
 #include "sim/run/branch/program_control.h"
-#include "sim/run/plan/composer_role.h"
-#include "sim/run/plan/member_roles.h"
-#include "sim/run/plan/program_roles.h"
-#include "sim/run/plan/unsimulated_use.h"
+#include "sim/run/roles/composer_role.h"
+#include "sim/run/roles/member_roles.h"
+#include "sim/run/roles/program_roles.h"
+#include "sim/run/roles/unsimulated_use.h"
 
 namespace seedbed::servers {
 namespace {

@@ -21,7 +21,7 @@
 #include "sim/programs/node/role_rules.h"
 #include "sim/programs/node/supervision.h"
 #include "sim/run/plan/phases.h"
-#include "sim/run/plan/program_roles.h"
+#include "sim/run/roles/program_roles.h"
 #include "sim/run/suggest.h"
 
 namespace seedbed::servers {

@@ -9,12 +9,12 @@
 
 #include "protocols/servers/servers.pb.h"
 #include "sim/core/join.h"
-#include "sim/core/text/strings.h"
+#include "sim/core/strings.h"
 #include "sim/guest/data/storage.h"
 #include "sim/guest/file_tree.h"
 #include "sim/programs/disk/node_disk.h"
 #include "sim/programs/plan/program_plan.h"
-#include "sim/run/plan/composer_role.h"
+#include "sim/run/roles/composer_role.h"
 #include "sim/run/scenario.pb.h"
 
 namespace seedbed::servers {

@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "sim/world/display/shown_state.h"
+#include "sim/world/shown_state.h"
 
 namespace seedbed::two_phase_commit {
 namespace {

@@ -116,7 +116,7 @@ class Checker : public EventSink {
   virtual std::vector<CheckResult> results() const { return {result()}; }
   // The goals that the run has named, and how often it met each. Hunts count them like probes.
   virtual std::vector<std::pair<std::string, uint64_t>> goals() const { return {}; }
-  // Counts that show whether the run has left something untested (sim/run/gaps.h).
+  // Counts that show whether the run has left something untested (sim/run/gaps/gaps.h).
   virtual std::vector<std::pair<std::string, uint64_t>> gap_signs() const { return {}; }
 
   // True from the first violation on: the run may stop, and the checker may stop looking. It stays

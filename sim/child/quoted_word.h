@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-#include "sim/core/text/strings.h"
+#include "sim/core/strings.h"
 
 namespace seedbed {
 

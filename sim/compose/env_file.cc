@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <charconv>
 
-#include "sim/core/text/strings.h"
+#include "sim/core/strings.h"
 
 namespace seedbed::compose_file {
 namespace {

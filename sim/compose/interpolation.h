@@ -7,7 +7,7 @@
 #include <string_view>
 
 #include "sim/child/variables.h"
-#include "sim/compose/secrets/replacements.h"
+#include "sim/compose/secret_replacements.h"
 #include "sim/compose/tree.h"
 
 namespace seedbed::compose_file {

@@ -68,7 +68,7 @@ inline bool is_compose_file(const std::filesystem::path& path) {
 
 // `files` is as for merge_files(). Throws ConfigError.
 Project read_project(const std::vector<std::filesystem::path>& files, const Variables& environment);
-// The same, but with made-up values in place of secrets (secrets/replacements.h).
+// The same, but with made-up values in place of secrets (secret_replacements.h).
 Project read_project_for_run(const std::vector<std::filesystem::path>& files,
                              const Variables& environment);
 

@@ -10,7 +10,7 @@
 #include "sim/compose/merge.h"
 #include "sim/compose/text_file.h"
 #include "sim/compose/yaml_reader.h"
-#include "sim/core/text/strings.h"
+#include "sim/core/strings.h"
 
 namespace seedbed::compose_file {
 namespace {

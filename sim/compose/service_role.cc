@@ -17,7 +17,7 @@
 #include "sim/compose/service_keys.h"
 #include "sim/compose/stop_options.h"
 #include "sim/core/hash.h"
-#include "sim/core/text/strings.h"
+#include "sim/core/strings.h"
 
 namespace seedbed::compose_file {
 namespace {

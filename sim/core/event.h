@@ -32,7 +32,7 @@
 //   end                                            RunEnd                          its message
 //
 // Runs of programs also store observations under the kind `choice`, although nothing is drawn for
-// them: sim/run/plan/observations.h lists their names.
+// them: sim/run/roles/observations.h lists their names.
 #pragma once
 
 #include <cstdint>

@@ -7,8 +7,8 @@
 #include <utility>
 
 #include "sim/core/arena/arena.h"
-#include "sim/run/plan/setup_phase.h"
 #include "sim/run/plan/subject.h"
+#include "sim/run/roles/setup_phase.h"
 #include "sim/run/simulation.h"
 
 namespace seedbed {

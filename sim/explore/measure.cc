@@ -10,7 +10,7 @@
 #include "sim/history/operation.h"
 #include "sim/run/defaults.h"
 #include "sim/run/plan/nodes.h"
-#include "sim/run/plan/setup_phase.h"
+#include "sim/run/roles/setup_phase.h"
 #include "sim/run/run.h"
 #include "sim/run/simulation.h"
 

@@ -9,7 +9,7 @@
 
 #include "sim/core/check.h"
 #include "sim/core/join.h"
-#include "sim/core/text/strings.h"
+#include "sim/core/strings.h"
 
 namespace seedbed {
 namespace {

@@ -4,9 +4,9 @@
 
 #include "sim/core/hash.h"
 #include "sim/core/random.h"
-#include "sim/explore/byte_comparison.h"
-#include "sim/explore/limit_endings.h"
 #include "sim/explore/record.h"
+#include "sim/explore/replay/byte_comparison.h"
+#include "sim/explore/replay/limit_endings.h"
 #include "sim/guest/run_state.h"
 #include "sim/trace/diff.h"
 

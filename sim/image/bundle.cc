@@ -7,7 +7,7 @@
 #include <sstream>
 
 #include "sim/core/check.h"
-#include "sim/core/text/strings.h"
+#include "sim/core/strings.h"
 #include "sim/guest/file_tree.h"
 #include "sim/guest/root/loader.h"
 #include "sim/guest/trace/tracee.h"

@@ -4,7 +4,7 @@
 #include <fstream>
 
 #include "sim/child/host/project.h"
-#include "sim/core/text/strings.h"
+#include "sim/core/strings.h"
 #include "sim/guest/file_tree.h"
 #include "sim/guest/root/loader.h"
 #include "sim/guest/trace/tracee.h"

@@ -7,7 +7,7 @@
 #include <optional>
 
 #include "sim/core/check.h"
-#include "sim/core/text/strings.h"
+#include "sim/core/strings.h"
 
 namespace seedbed::real {
 namespace {

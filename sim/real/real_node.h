@@ -22,7 +22,7 @@
 #include "sim/real/real_disk.h"
 #include "sim/real/real_env.h"
 #include "sim/real/transport.h"
-#include "sim/world/links/round_trips.h"
+#include "sim/world/round_trips.h"
 
 namespace seedbed::real {
 

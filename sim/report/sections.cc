@@ -6,7 +6,7 @@
 
 #include "sim/core/join.h"
 #include "sim/fault/catalogue.h"
-#include "sim/run/gaps.h"
+#include "sim/run/gaps/gaps.h"
 #include "sim/run/qualification.h"
 
 namespace seedbed {

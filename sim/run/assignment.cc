@@ -13,8 +13,8 @@
 #include "sim/run/components/components.h"
 #include "sim/run/draw.h"
 #include "sim/run/options.h"
-#include "sim/run/plan/drawn_settings.h"
-#include "sim/run/plan/varied_workload.h"
+#include "sim/run/roles/drawn_settings.h"
+#include "sim/run/roles/varied_workload.h"
 #include "sim/run/text_error.h"
 
 namespace seedbed {

@@ -6,7 +6,7 @@
 #include <cctype>
 #include <vector>
 
-#include "sim/core/text/strings.h"
+#include "sim/core/strings.h"
 #include "sim/history/formats/lines.h"
 #include "sim/run/script.h"
 

@@ -8,12 +8,12 @@
 #include <vector>
 
 #include "sim/core/event_stream.h"
-#include "sim/run/gaps.h"
+#include "sim/run/gaps/gaps.h"
 #include "sim/run/plan/clients_only.h"
-#include "sim/run/plan/host_trouble.h"
-#include "sim/run/plan/program_roles.h"
 #include "sim/run/progress/timing.h"
 #include "sim/run/progress/work_progress.h"
+#include "sim/run/roles/host_trouble.h"
+#include "sim/run/roles/program_roles.h"
 #include "sim/run/simulation.h"
 #include "sim/run/tallies.h"
 

@@ -50,7 +50,7 @@ class Simulation {
   // The parts of execute(), for a caller that branches (sim/run/branch/brancher.h): start(), then
   // any number of run_until() and follow(), then finish(). The script must have a branch.
   void start();
-  // Runs what is due before `time`, which counts as the times of faults do (plan/setup_phase.h).
+  // Runs what is due before `time`, which counts as the times of faults do (roles/setup_phase.h).
   // False if the run has ended.
   bool run_until(Time time);
   // Call it right after run_until() with the time of the branch.

@@ -11,8 +11,8 @@
 #include "sim/fault/catalogue.h"
 #include "sim/run/plan/dose_rules.h"
 #include "sim/run/plan/nodes.h"
-#include "sim/run/plan/program_roles.h"
 #include "sim/run/rates.h"
+#include "sim/run/roles/program_roles.h"
 #include "sim/run/scenario.h"
 #include "sim/run/simulation.h"
 

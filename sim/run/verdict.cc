@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "sim/run/availability/responsive_check.h"
-#include "sim/run/plan/unsimulated_use.h"
 #include "sim/run/protocol.h"
+#include "sim/run/roles/unsimulated_use.h"
 
 namespace seedbed {
 namespace {

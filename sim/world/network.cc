@@ -13,9 +13,9 @@
 #include "sim/core/prefetch.h"
 #include "sim/world/component_name.h"
 #include "sim/world/connection.pb.h"
-#include "sim/world/links/stray_delay.h"
 #include "sim/world/node.h"
 #include "sim/world/sites.h"
+#include "sim/world/stray_delay.h"
 
 namespace seedbed {
 namespace {

@@ -10,7 +10,7 @@
 #include "sim/core/may_wait.h"
 #include "sim/world/component_disk.h"
 #include "sim/world/component_name.h"
-#include "sim/world/links/round_trips.h"
+#include "sim/world/round_trips.h"
 #include "sim/world/sites.h"
 #include "sim/world/state_report.pb.h"
 

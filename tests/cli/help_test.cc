@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/core/text/strings.h"
+#include "sim/core/strings.h"
 #include "tests/places/places.h"
 #include "tests/shell/shell.h"
 

@@ -1,4 +1,4 @@
-#include "sim/core/text/strings.h"
+#include "sim/core/strings.h"
 
 #include <gtest/gtest.h>
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cctype>
 #include <map>
+#include <set>
 #include <string>
 
 #include "tests/pattern/pattern.h"
@@ -156,11 +157,17 @@ Findings check_depth(const SourceFile& file) {
 
 Findings check_folder_sizes(const std::vector<SourceFile>& tree) {
   constexpr size_t kMaxFiles = 50;
-  std::map<std::string, size_t> sizes;
-  for (const SourceFile& file : tree) ++sizes[file.path.substr(0, file.path.rfind('/') + 1)];
+  std::map<std::string, std::set<std::string>> folders;
+  for (const SourceFile& file : tree) {
+    // A header and its source count as one file.
+    const std::string& path = file.path;
+    folders[path.substr(0, path.rfind('/') + 1)].insert(
+        path.ends_with(".cc") ? path.substr(0, path.size() - 2) + "h" : path);
+  }
   Findings findings;
-  for (const auto& [folder, size] : sizes) {
-    if (size > kMaxFiles) findings.push_back({folder, 0, "folder-size", "more than 50 files"});
+  for (const auto& [folder, files] : folders) {
+    if (files.size() > kMaxFiles)
+      findings.push_back({folder, 0, "folder-size", "more than 50 files"});
   }
   return findings;
 }

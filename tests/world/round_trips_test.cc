@@ -1,5 +1,5 @@
 // Timeouts that follow the round trip.
-#include "sim/world/links/round_trips.h"
+#include "sim/world/round_trips.h"
 
 #include <gtest/gtest.h>
 

@@ -16,7 +16,7 @@
 #include "sim/run/availability/responsive_check.h"
 #include "sim/run/components/composed_protocol.h"
 #include "sim/run/options.h"
-#include "sim/run/plan/program_roles.h"
+#include "sim/run/roles/program_roles.h"
 #include "sim/run/simulation.h"
 #include "sim/run/text/text_blocks.h"
 #include "sim/run/text_error.h"

@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "sim/core/text/strings.h"
+#include "sim/core/strings.h"
 #include "sim/report/text.h"
 #include "tools/cli/common/verb.h"
 

@@ -10,7 +10,7 @@
 #include "protocols/calvin/server/server.h"
 #include "sim/core/hash.h"
 #include "sim/core/join.h"
-#include "sim/world/display/shown_state.h"
+#include "sim/world/shown_state.h"
 #include "sim/world/state_fields.h"
 
 namespace seedbed::calvin {

@@ -4,7 +4,7 @@
 
 #include <charconv>
 
-#include "sim/core/text/strings.h"
+#include "sim/core/strings.h"
 
 namespace seedbed::crdt {
 

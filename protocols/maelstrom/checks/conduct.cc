@@ -11,7 +11,7 @@
 #include "sim/core/limits.h"
 #include "sim/programs/checks/checks.h"
 #include "sim/programs/checks/refusals.h"
-#include "sim/run/plan/program_roles.h"
+#include "sim/run/roles/program_roles.h"
 #include "sim/run/scenario.pb.h"
 
 namespace seedbed::maelstrom {

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "sim/run/defaults.h"
-#include "sim/run/plan/program_roles.h"
+#include "sim/run/roles/program_roles.h"
 
 namespace seedbed::maelstrom {
 

@@ -14,7 +14,7 @@
 #include "sim/programs/channels/turns.h"
 #include "sim/programs/node/world_port.h"
 #include "sim/programs/records/recorder.h"
-#include "sim/run/plan/observations.h"
+#include "sim/run/roles/observations.h"
 
 namespace seedbed::maelstrom {
 namespace {

@@ -6,7 +6,7 @@
 #include "protocols/raft/server/occasion_table.h"
 #include "sim/core/codec.h"
 #include "sim/core/join.h"
-#include "sim/world/display/shown_state.h"
+#include "sim/world/shown_state.h"
 
 namespace seedbed::raft {
 namespace {

@@ -6,7 +6,7 @@
 #include <set>
 #include <utility>
 
-#include "sim/core/text/strings.h"
+#include "sim/core/strings.h"
 
 namespace seedbed::redis_cluster::oracle {
 namespace {

@@ -13,8 +13,8 @@
 #include "protocols/servers/composer/words.h"
 #include "sim/check/payload.h"
 #include "sim/core/limits.h"
-#include "sim/run/plan/composer_role.h"
 #include "sim/run/plan/phases.h"
+#include "sim/run/roles/composer_role.h"
 
 namespace seedbed::servers {
 namespace {

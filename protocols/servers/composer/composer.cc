@@ -23,9 +23,9 @@
 #include "sim/programs/node/node_setup.h"
 #include "sim/programs/records/json.h"
 #include "sim/programs/records/values.h"
-#include "sim/run/plan/composer_role.h"
-#include "sim/run/plan/observations.h"
-#include "sim/run/plan/program_roles.h"
+#include "sim/run/roles/composer_role.h"
+#include "sim/run/roles/observations.h"
+#include "sim/run/roles/program_roles.h"
 #include "sim/workload/client_process.h"
 #include "sim/workload/sites.h"
 

@@ -5,7 +5,7 @@
 #include "protocols/servers/exec/host.h"
 #include "sim/child/stderr_summary.h"
 #include "sim/programs/checks/refusals.h"
-#include "sim/run/plan/exec_names.h"
+#include "sim/run/roles/exec_names.h"
 
 namespace seedbed::servers {
 namespace {

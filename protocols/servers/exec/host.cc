@@ -11,9 +11,9 @@
 #include "sim/guest/deadlock.h"
 #include "sim/programs/node/machine.h"
 #include "sim/programs/node/node_setup.h"
-#include "sim/run/plan/exec_names.h"
-#include "sim/run/plan/observations.h"
-#include "sim/run/plan/program_roles.h"
+#include "sim/run/roles/exec_names.h"
+#include "sim/run/roles/observations.h"
+#include "sim/run/roles/program_roles.h"
 
 namespace seedbed::servers {
 namespace {

@@ -1,5 +1,5 @@
 // The node of `seedbed exec`: it runs one command, and ends the run when the command's first
-// process exits, when no thread can run again, or at the time limit. sim/run/plan/exec_names.h
+// process exits, when no thread can run again, or at the time limit. sim/run/roles/exec_names.h
 // lists its events.
 #pragma once
 

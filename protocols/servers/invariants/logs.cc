@@ -12,8 +12,8 @@
 #include "sim/programs/checks/records_view.h"
 #include "sim/programs/node/log_limits.h"
 #include "sim/programs/records/values.h"
-#include "sim/run/gaps.h"
-#include "sim/run/plan/program_roles.h"
+#include "sim/run/gaps/gaps.h"
+#include "sim/run/roles/program_roles.h"
 #include "sim/world/log_line.pb.h"
 
 namespace seedbed::servers {

@@ -15,9 +15,9 @@
 #include "sim/programs/node/node_setup.h"
 #include "sim/programs/node/role_rules.h"
 #include "sim/programs/records/values.h"
-#include "sim/run/gaps.h"
+#include "sim/run/gaps/gaps.h"
 #include "sim/run/plan/phases.h"
-#include "sim/run/plan/program_roles.h"
+#include "sim/run/roles/program_roles.h"
 
 namespace seedbed::servers {
 namespace {

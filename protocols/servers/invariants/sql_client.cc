@@ -9,7 +9,7 @@
 #include <set>
 
 #include "sim/child/command.h"
-#include "sim/core/text/strings.h"
+#include "sim/core/strings.h"
 
 namespace seedbed::servers {
 namespace {

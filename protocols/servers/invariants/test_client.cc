@@ -18,7 +18,7 @@
 #include "sim/programs/node/node_setup.h"
 #include "sim/programs/node/service.h"
 #include "sim/run/plan/phases.h"
-#include "sim/run/plan/program_roles.h"
+#include "sim/run/roles/program_roles.h"
 #include "sim/workload/client_process.h"
 #include "sim/workload/sites.h"
 

@@ -4,7 +4,7 @@
 #include <array>
 #include <string>
 
-#include "sim/core/text/strings.h"
+#include "sim/core/strings.h"
 
 namespace seedbed::sharding {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "protocols/timeline/words.h"
-#include "sim/core/text/strings.h"
+#include "sim/core/strings.h"
 
 namespace seedbed::timeline {
 namespace {

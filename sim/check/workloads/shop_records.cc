@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/core/text/strings.h"
+#include "sim/core/strings.h"
 
 namespace seedbed::shop {
 

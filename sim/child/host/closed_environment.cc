@@ -6,7 +6,7 @@
 
 #include "sim/child/host/host_view.h"
 #include "sim/child/host/project.h"
-#include "sim/core/text/strings.h"
+#include "sim/core/strings.h"
 
 namespace seedbed {
 namespace {

@@ -7,7 +7,7 @@
 #include <cstdlib>
 
 #include "sim/core/hash.h"
-#include "sim/core/text/strings.h"
+#include "sim/core/strings.h"
 
 namespace seedbed {
 namespace {

@@ -6,7 +6,7 @@
 
 #include "sim/compose/yaml_reader.h"
 #include "sim/core/check.h"
-#include "sim/core/text/strings.h"
+#include "sim/core/strings.h"
 
 namespace seedbed::compose_file {
 namespace {

@@ -17,7 +17,7 @@
 #include "sim/compose/stop_options.h"
 #include "sim/compose/text_file.h"
 #include "sim/core/join.h"
-#include "sim/core/text/strings.h"
+#include "sim/core/strings.h"
 
 namespace seedbed::compose_file {
 namespace {

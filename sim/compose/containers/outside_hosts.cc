@@ -7,7 +7,7 @@
 #include "sim/compose/command_words.h"
 #include "sim/compose/merge.h"
 #include "sim/compose/service_role.h"
-#include "sim/core/text/strings.h"
+#include "sim/core/strings.h"
 
 namespace seedbed::compose_file {
 namespace {

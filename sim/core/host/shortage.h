@@ -4,7 +4,7 @@
 //   if (pwrite(...) < 0) throw CallError{note_host_error(errno)};
 //
 // Noting a shortage is enough. Those who run programs stop at the next step, and the run's report
-// withdraws its verdict (sim/run/plan/host_trouble.h).
+// withdraws its verdict (sim/run/roles/host_trouble.h).
 #pragma once
 
 #include <sys/resource.h>

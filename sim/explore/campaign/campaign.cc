@@ -36,7 +36,7 @@
 #include "sim/explore/child.h"
 #include "sim/explore/stored_diagnosis.h"
 #include "sim/run/branch/command_start.h"
-#include "sim/run/gaps.h"
+#include "sim/run/gaps/gaps.h"
 
 namespace seedbed {
 namespace {

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "sim/core/check.h"
-#include "sim/core/text/strings.h"
+#include "sim/core/strings.h"
 #include "sim/explore/campaign/campaign.h"
 #include "sim/run/simulation.h"
 #include "sim/world/sabotage.h"

@@ -6,7 +6,7 @@
 #include <numeric>
 #include <tuple>
 
-#include "sim/core/text/strings.h"
+#include "sim/core/strings.h"
 #include "sim/explore/campaign/campaign.h"
 
 namespace seedbed {

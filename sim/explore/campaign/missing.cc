@@ -6,8 +6,8 @@
 #include "sim/explore/campaign/campaign.h"
 #include "sim/explore/expectation.h"
 #include "sim/fault/catalogue.h"
-#include "sim/run/gaps.h"
-#include "sim/run/plan/futile_faults.h"
+#include "sim/run/gaps/futile_faults.h"
+#include "sim/run/gaps/gaps.h"
 #include "sim/run/rates.h"
 
 namespace seedbed {

@@ -55,7 +55,7 @@ struct RunRecord {
   std::string check_summary;  // from summarise_checks(); empty if the run took its worker along
   std::string strategy{};     // that chose the run; empty in a uniform hunt
   std::vector<uint64_t> features{};  // see discovery.h
-  Tally gap_signs{};                 // see sim/run/gaps.h
+  Tally gap_signs{};                 // see sim/run/gaps/gaps.h
 };
 
 // What all runs of one scenario did together.
@@ -75,7 +75,7 @@ struct ScenarioTotals {
   FeatureCounts features{};   // add() leaves it alone
   // Runs of overlapping stores that count in `endings`, and whose sums could not be added (kept.h).
   uint64_t runs_not_summed = 0;
-  Tally gap_signs{};  // see sim/run/gaps.h
+  Tally gap_signs{};  // see sim/run/gaps/gaps.h
 
   uint64_t runs() const { return endings.total(); }
   // Without the guided trials that showed nothing.

@@ -11,7 +11,7 @@
 #include "sim/core/check.h"
 #include "sim/core/hash.h"
 #include "sim/core/join.h"
-#include "sim/core/text/strings.h"
+#include "sim/core/strings.h"
 #include "sim/explore/campaign/kept.h"
 #include "sim/explore/campaign/merge.h"
 #include "sim/explore/campaign/shard.h"

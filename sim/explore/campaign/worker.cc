@@ -24,7 +24,7 @@
 #include "sim/explore/expectation.h"
 #include "sim/explore/explorers/explorer.h"
 #include "sim/explore/last_words.h"
-#include "sim/explore/limit_endings.h"
+#include "sim/explore/replay/limit_endings.h"
 #include "sim/explore/stored_diagnosis.h"
 #include "sim/explore/twice.h"
 #include "sim/run/branch/seed_runner.h"

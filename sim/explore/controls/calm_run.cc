@@ -3,10 +3,10 @@
 #include <algorithm>
 
 #include "sim/core/check.h"
-#include "sim/explore/byte_comparison.h"
 #include "sim/explore/campaign/check_counts.h"
 #include "sim/explore/expectation.h"
-#include "sim/explore/limit_endings.h"
+#include "sim/explore/replay/byte_comparison.h"
+#include "sim/explore/replay/limit_endings.h"
 #include "sim/explore/reproducer/reproducer.h"
 #include "sim/explore/stored_diagnosis.h"
 #include "sim/run/plan/subject.h"

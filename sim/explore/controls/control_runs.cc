@@ -14,11 +14,11 @@
 
 #include "sim/explore/controls/calm_run.h"
 #include "sim/fault/catalogue.h"
-#include "sim/run/gaps.h"
+#include "sim/run/gaps/gaps.h"
 #include "sim/run/plan/phases.h"
-#include "sim/run/plan/program_roles.h"
-#include "sim/run/plan/setup_phase.h"
 #include "sim/run/plan/subject.h"
+#include "sim/run/roles/program_roles.h"
+#include "sim/run/roles/setup_phase.h"
 #include "sim/run/simulation.h"
 
 namespace seedbed {

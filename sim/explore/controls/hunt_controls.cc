@@ -18,8 +18,8 @@
 #include "sim/explore/campaign/worker.h"
 #include "sim/explore/controls/calm_run.h"
 #include "sim/explore/controls/control_runs.h"
-#include "sim/run/gaps.h"
-#include "sim/run/plan/program_roles.h"
+#include "sim/run/gaps/gaps.h"
+#include "sim/run/roles/program_roles.h"
 
 namespace seedbed {
 namespace {

@@ -12,7 +12,7 @@
 #include "sim/explore/record.h"
 #include "sim/explore/worker_process.h"
 #include "sim/run/branch/steering.h"
-#include "sim/run/plan/setup_phase.h"
+#include "sim/run/roles/setup_phase.h"
 #include "sim/run/simulation.h"
 #include "sim/trace/describe.h"
 #include "sim/workload/sites.h"

@@ -45,7 +45,7 @@ struct FailingRun {
   Reproducer reproducer;  // its script lists the faults that fired, and draws none
   RunResult result;
   std::string trace;  // only if is_slow(): it saves further runs
-  Duration origin{};  // see sim/run/plan/setup_phase.h
+  Duration origin{};  // see sim/run/roles/setup_phase.h
   Time failure_time{};
   // Variants of the run may stop here, a little after the failure. kNever if only a whole run shows
   // the failure.

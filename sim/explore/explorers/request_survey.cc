@@ -5,7 +5,7 @@
 #include "sim/run/branch/steering.h"
 #include "sim/run/plan/nodes.h"
 #include "sim/run/plan/phases.h"
-#include "sim/run/plan/setup_phase.h"
+#include "sim/run/roles/setup_phase.h"
 
 namespace seedbed {
 namespace {

@@ -5,9 +5,9 @@
 
 #include "sim/child/process_tree.h"
 #include "sim/explore/explorers/dense_run.h"
-#include "sim/run/plan/option_value.h"
 #include "sim/run/plan/phases.h"
-#include "sim/run/plan/stall_draw.h"
+#include "sim/run/roles/option_value.h"
+#include "sim/run/roles/stall_draw.h"
 
 namespace seedbed {
 namespace {

@@ -6,8 +6,8 @@
 #include "sim/explore/reproducer/roles.h"
 #include "sim/run/defaults.h"
 #include "sim/run/draw.h"
-#include "sim/run/plan/setup_phase.h"
 #include "sim/run/plan/subject.h"
+#include "sim/run/roles/setup_phase.h"
 #include "sim/run/simulation.h"
 
 namespace seedbed {

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "sim/run/draw.h"
-#include "sim/run/plan/drawn_settings.h"
+#include "sim/run/roles/drawn_settings.h"
 
 namespace seedbed {
 namespace {

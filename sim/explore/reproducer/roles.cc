@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "sim/run/components/components.h"
-#include "sim/run/plan/program_roles.h"
+#include "sim/run/roles/program_roles.h"
 #include "sim/run/simulation.h"
 
 namespace seedbed {

@@ -6,8 +6,8 @@
 #include "sim/run/defaults.h"
 #include "sim/run/draw.h"
 #include "sim/run/plan/nodes.h"
-#include "sim/run/plan/program_roles.h"
 #include "sim/run/plan/subject.h"
+#include "sim/run/roles/program_roles.h"
 
 namespace seedbed {
 namespace {

@@ -8,9 +8,9 @@
 #include "sim/core/hash.h"
 #include "sim/explore/stored_diagnosis.h"
 #include "sim/run/branch/variant_runner.h"
-#include "sim/run/plan/program_roles.h"
-#include "sim/run/plan/setup_phase.h"
 #include "sim/run/plan/subject.h"
+#include "sim/run/roles/program_roles.h"
+#include "sim/run/roles/setup_phase.h"
 #include "sim/workload/sites.h"
 
 namespace seedbed {

@@ -8,8 +8,8 @@
 #include "sim/core/hash.h"
 #include "sim/explore/reproducer/script_edits.h"
 #include "sim/explore/stored_diagnosis.h"
-#include "sim/run/plan/program_roles.h"
 #include "sim/run/plan/subject.h"
+#include "sim/run/roles/program_roles.h"
 #include "sim/run/simulation.h"
 
 namespace seedbed {

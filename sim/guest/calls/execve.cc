@@ -11,7 +11,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "sim/core/text/strings.h"
+#include "sim/core/strings.h"
 #include "sim/guest/calls/futex.h"
 #include "sim/guest/calls/paths.h"
 #include "sim/guest/calls/table.h"

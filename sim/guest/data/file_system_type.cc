@@ -2,7 +2,7 @@
 
 #include <string>
 
-#include "sim/core/text/strings.h"
+#include "sim/core/strings.h"
 
 namespace seedbed::guest {
 

@@ -5,7 +5,7 @@
 #include <fstream>
 #include <string_view>
 
-#include "sim/core/text/strings.h"
+#include "sim/core/strings.h"
 #include "sim/guest/environment.h"
 #include "sim/guest/file_tree.h"
 #include "sim/guest/trace/host_file.h"

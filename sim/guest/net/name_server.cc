@@ -5,7 +5,7 @@
 
 #include <algorithm>
 
-#include "sim/core/text/strings.h"
+#include "sim/core/strings.h"
 #include "sim/guest/net/raw_bytes.h"
 
 namespace seedbed::guest::net {

@@ -13,8 +13,8 @@
 #include <string_view>
 
 #include "sim/core/scheduler.h"
-#include "sim/run/plan/run_hold.h"
 #include "sim/run/protocol.h"
+#include "sim/run/roles/run_hold.h"
 
 namespace seedbed::programs {
 

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <set>
 
-#include "sim/run/plan/observations.h"
+#include "sim/run/roles/observations.h"
 #include "sim/workload/client_process.h"
 #include "sim/workload/sites.h"
 

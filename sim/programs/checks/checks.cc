@@ -1,6 +1,6 @@
 #include "sim/programs/checks/checks.h"
 
-#include "sim/run/plan/program_roles.h"
+#include "sim/run/roles/program_roles.h"
 
 namespace seedbed::programs {
 

@@ -8,7 +8,7 @@
 #include "sim/programs/network/addresses.h"
 #include "sim/programs/network/datagram.pb.h"
 #include "sim/programs/node/service.h"
-#include "sim/run/plan/program_roles.h"
+#include "sim/run/roles/program_roles.h"
 #include "sim/world/connection.pb.h"
 
 namespace seedbed::programs {

@@ -10,9 +10,9 @@
 #include "sim/fault/catalogue.h"
 #include "sim/programs/checks/contacts.h"
 #include "sim/programs/records/values.h"
-#include "sim/run/gaps.h"
+#include "sim/run/gaps/gaps.h"
 #include "sim/run/plan/phases.h"
-#include "sim/run/plan/program_roles.h"
+#include "sim/run/roles/program_roles.h"
 
 namespace seedbed::programs {
 namespace {

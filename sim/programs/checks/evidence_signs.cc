@@ -9,8 +9,8 @@
 #include "sim/programs/plan/program_plan.h"
 #include "sim/programs/records/records.pb.h"
 #include "sim/programs/records/values.h"
-#include "sim/run/plan/program_roles.h"
-#include "sim/run/plan/test_evidence.h"
+#include "sim/run/gaps/test_evidence.h"
+#include "sim/run/roles/program_roles.h"
 
 namespace seedbed::programs {
 namespace {

@@ -1,5 +1,5 @@
 // EvidenceSigns: counts the signs from which a hunt's evidence is read
-// (sim/run/plan/test_evidence.h). It is a part of the check of gaps.
+// (sim/run/gaps/test_evidence.h). It is a part of the check of gaps.
 #pragma once
 
 #include <cstdint>
@@ -12,7 +12,7 @@
 #include "sim/programs/checks/contacts.h"
 #include "sim/programs/checks/records_view.h"
 #include "sim/programs/records/program_counts.h"
-#include "sim/run/gaps.h"
+#include "sim/run/gaps/gaps.h"
 
 namespace seedbed::programs {
 

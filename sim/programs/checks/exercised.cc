@@ -9,7 +9,7 @@
 #include "sim/programs/checks/records_view.h"
 #include "sim/programs/records/records.pb.h"
 #include "sim/run/plan/nodes.h"
-#include "sim/run/plan/program_roles.h"
+#include "sim/run/roles/program_roles.h"
 
 namespace seedbed::programs {
 namespace {

@@ -1,4 +1,4 @@
-// Counts the signs of gaps (sim/run/gaps.h). It judges nothing, so it has no result.
+// Counts the signs of gaps (sim/run/gaps/gaps.h). It judges nothing, so it has no result.
 #include <fmt/format.h>
 
 #include <map>
@@ -12,10 +12,10 @@
 #include "sim/programs/checks/write_signs.h"
 #include "sim/programs/node/world_port.h"
 #include "sim/programs/records/values.h"
-#include "sim/run/gaps.h"
-#include "sim/run/plan/composer_role.h"
-#include "sim/run/plan/program_roles.h"
-#include "sim/run/plan/varied_workload.h"
+#include "sim/run/gaps/gaps.h"
+#include "sim/run/roles/composer_role.h"
+#include "sim/run/roles/program_roles.h"
+#include "sim/run/roles/varied_workload.h"
 
 namespace seedbed::programs {
 namespace {

@@ -7,8 +7,8 @@
 #include "sim/programs/checks/checks.h"
 #include "sim/programs/checks/records_view.h"
 #include "sim/programs/checks/refusals.h"
-#include "sim/run/plan/exec_names.h"
-#include "sim/run/plan/program_roles.h"
+#include "sim/run/roles/exec_names.h"
+#include "sim/run/roles/program_roles.h"
 
 namespace seedbed::programs {
 namespace {

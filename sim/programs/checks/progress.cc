@@ -11,7 +11,7 @@
 #include "sim/programs/checks/records_view.h"
 #include "sim/programs/records/program_counts.h"
 #include "sim/run/plan/phases.h"
-#include "sim/run/plan/setup_phase.h"
+#include "sim/run/roles/setup_phase.h"
 #include "sim/workload/sites.h"
 
 namespace seedbed::programs {

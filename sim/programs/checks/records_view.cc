@@ -9,7 +9,7 @@
 #include "sim/programs/records/values.h"
 #include "sim/programs/records/words.h"
 #include "sim/run/plan/nodes.h"
-#include "sim/run/plan/program_roles.h"
+#include "sim/run/roles/program_roles.h"
 #include "sim/workload/sites.h"
 
 namespace seedbed::programs {

@@ -5,7 +5,7 @@
 
 #include "sim/check/compat/stored_sentence.h"
 #include "sim/programs/node/world_port.h"
-#include "sim/run/plan/program_roles.h"
+#include "sim/run/roles/program_roles.h"
 
 namespace seedbed::programs {
 namespace {

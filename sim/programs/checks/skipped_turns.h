@@ -10,7 +10,7 @@
 #include "sim/programs/channels/turns.h"
 #include "sim/run/plan/nodes.h"
 #include "sim/run/plan/phases.h"
-#include "sim/run/plan/setup_phase.h"
+#include "sim/run/roles/setup_phase.h"
 #include "sim/workload/sites.h"
 
 namespace seedbed::programs {

@@ -15,8 +15,8 @@
 #include "sim/programs/checks/checker_input.h"
 #include "sim/programs/checks/checks.h"
 #include "sim/programs/records/values.h"
-#include "sim/run/gaps.h"
-#include "sim/run/plan/program_roles.h"
+#include "sim/run/gaps/gaps.h"
+#include "sim/run/roles/program_roles.h"
 
 namespace seedbed::programs {
 namespace {

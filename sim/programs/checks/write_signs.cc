@@ -11,9 +11,9 @@
 #include "sim/programs/checks/history_parts.h"
 #include "sim/programs/plan/options.pb.h"
 #include "sim/programs/records/values.h"
-#include "sim/run/gaps.h"
-#include "sim/run/plan/program_roles.h"
-#include "sim/run/plan/setup_phase.h"
+#include "sim/run/gaps/gaps.h"
+#include "sim/run/roles/program_roles.h"
+#include "sim/run/roles/setup_phase.h"
 
 namespace seedbed::programs {
 namespace {

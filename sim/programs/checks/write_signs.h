@@ -1,5 +1,5 @@
 // WriteSigns: counts what became of the writes that programs have recorded, as signs of gaps
-// (sim/run/gaps.h). The controls of a hunt and its evidence rest on these counts.
+// (sim/run/gaps/gaps.h). The controls of a hunt and its evidence rest on these counts.
 //
 // An operation is a write if a built-in model knows its function as one that leaves data behind.
 // Transfers and transactions count only under a `history` that would miss them, because a rollback

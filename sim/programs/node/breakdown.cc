@@ -10,8 +10,8 @@
 #include "sim/child/stderr_summary.h"
 #include "sim/guest/deadlock.h"
 #include "sim/guest/work/untimed_work.h"
-#include "sim/run/plan/exec_names.h"
-#include "sim/run/plan/observations.h"
+#include "sim/run/roles/exec_names.h"
+#include "sim/run/roles/observations.h"
 
 namespace seedbed::programs {
 

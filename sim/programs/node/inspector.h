@@ -8,8 +8,8 @@
 #include "sim/child/inspection.h"
 #include "sim/core/scheduler.h"
 #include "sim/programs/node/breakdown.h"
-#include "sim/run/plan/run_hold.h"
 #include "sim/run/protocol.h"
+#include "sim/run/roles/run_hold.h"
 
 namespace seedbed::programs {
 

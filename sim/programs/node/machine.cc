@@ -31,8 +31,8 @@
 #include "sim/programs/records/values.h"
 #include "sim/run/attempts.h"
 #include "sim/run/plan/nodes.h"
-#include "sim/run/plan/program_roles.h"
-#include "sim/run/plan/unsimulated_use.h"
+#include "sim/run/roles/program_roles.h"
+#include "sim/run/roles/unsimulated_use.h"
 
 namespace seedbed::programs {
 namespace {

@@ -14,9 +14,9 @@
 #include "sim/fault/catalogue.h"
 #include "sim/programs/node/placeholders.h"
 #include "sim/programs/node/server_faults.h"
-#include "sim/run/plan/member_roles.h"
 #include "sim/run/plan/phases.h"
-#include "sim/run/plan/program_roles.h"
+#include "sim/run/roles/member_roles.h"
+#include "sim/run/roles/program_roles.h"
 
 namespace seedbed::programs {
 namespace {

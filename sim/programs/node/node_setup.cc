@@ -13,10 +13,10 @@
 #include "sim/programs/node/container/stand_in.h"
 #include "sim/programs/node/first_start.h"
 #include "sim/programs/records/values.h"
-#include "sim/run/plan/composer_role.h"
 #include "sim/run/plan/phases.h"
-#include "sim/run/plan/program_roles.h"
-#include "sim/run/plan/role_files.h"
+#include "sim/run/roles/composer_role.h"
+#include "sim/run/roles/program_roles.h"
+#include "sim/run/roles/role_files.h"
 
 namespace seedbed::programs {
 namespace {

@@ -10,10 +10,10 @@
 #include "sim/fault/program_faults.h"
 #include "sim/programs/network/addresses.h"
 #include "sim/programs/records/values.h"
-#include "sim/run/plan/drawn_settings.h"
-#include "sim/run/plan/member_roles.h"
 #include "sim/run/plan/nodes.h"
-#include "sim/run/plan/program_roles.h"
+#include "sim/run/roles/drawn_settings.h"
+#include "sim/run/roles/member_roles.h"
+#include "sim/run/roles/program_roles.h"
 
 namespace seedbed::programs {
 namespace {

@@ -8,8 +8,8 @@
 
 #include "sim/programs/disk/node_disk.h"
 #include "sim/programs/node/placeholders.h"
-#include "sim/run/plan/member_roles.h"
-#include "sim/run/plan/program_roles.h"
+#include "sim/run/roles/member_roles.h"
+#include "sim/run/roles/program_roles.h"
 
 namespace seedbed::programs {
 namespace {

@@ -11,7 +11,7 @@
 #include "sim/programs/node/node_setup.h"
 #include "sim/programs/node/placeholders.h"
 #include "sim/programs/records/values.h"
-#include "sim/run/plan/fault_commands.h"
+#include "sim/run/gaps/fault_commands.h"
 #include "sim/run/plan/phases.h"
 
 namespace seedbed::programs {

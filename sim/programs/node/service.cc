@@ -8,9 +8,9 @@
 #include "sim/programs/node/container/health_check.h"
 #include "sim/programs/node/member_host.h"
 #include "sim/programs/node/node_setup.h"
-#include "sim/run/plan/observations.h"
 #include "sim/run/plan/phases.h"
-#include "sim/run/plan/program_roles.h"
+#include "sim/run/roles/observations.h"
+#include "sim/run/roles/program_roles.h"
 
 namespace seedbed::programs {
 namespace {

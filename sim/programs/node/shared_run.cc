@@ -9,7 +9,7 @@
 #include "sim/core/guard.h"
 #include "sim/fault/catalogue.h"
 #include "sim/programs/node/inspector.h"
-#include "sim/run/plan/start_date.h"
+#include "sim/run/roles/start_date.h"
 
 namespace seedbed::programs {
 namespace {

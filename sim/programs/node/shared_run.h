@@ -20,8 +20,8 @@
 #include "sim/programs/plan/program_plan.h"
 #include "sim/programs/records/program_counts.h"
 #include "sim/run/attempts.h"
-#include "sim/run/plan/setup_phase.h"
 #include "sim/run/protocol.h"
+#include "sim/run/roles/setup_phase.h"
 
 namespace seedbed::programs {
 

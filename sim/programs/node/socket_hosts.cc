@@ -17,7 +17,7 @@
 #include "sim/programs/node/node_setup.h"
 #include "sim/programs/node/server_faults.h"
 #include "sim/programs/node/service.h"
-#include "sim/run/plan/program_roles.h"
+#include "sim/run/roles/program_roles.h"
 #include "sim/workload/client_process.h"
 #include "sim/world/socket_owner.h"
 

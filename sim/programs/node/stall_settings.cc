@@ -8,9 +8,9 @@
 
 #include "sim/core/join.h"
 #include "sim/run/plan/phases.h"
-#include "sim/run/plan/program_roles.h"
-#include "sim/run/plan/setup_phase.h"
-#include "sim/run/plan/stall_draw.h"
+#include "sim/run/roles/program_roles.h"
+#include "sim/run/roles/setup_phase.h"
+#include "sim/run/roles/stall_draw.h"
 
 namespace seedbed::programs {
 namespace {

@@ -10,8 +10,8 @@
 #include "sim/guest/strace/strace.h"
 #include "sim/programs/node/stall_settings.h"
 #include "sim/programs/node/world_port.h"
-#include "sim/run/plan/program_roles.h"
-#include "sim/run/plan/start_date.h"
+#include "sim/run/roles/program_roles.h"
+#include "sim/run/roles/start_date.h"
 
 namespace seedbed::programs {
 namespace {

@@ -10,7 +10,7 @@
 #include "sim/core/stall_event.h"
 #include "sim/guest/file_tree.h"
 #include "sim/guest/strace/strace.h"
-#include "sim/run/plan/observations.h"
+#include "sim/run/roles/observations.h"
 
 namespace seedbed::programs {
 namespace {

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "sim/core/check.h"
-#include "sim/core/text/strings.h"
+#include "sim/core/strings.h"
 #include "sim/programs/plan/options.pb.h"
 #include "sim/run/plan/phases.h"
 

@@ -19,7 +19,7 @@
 #include <vector>
 
 #include "sim/image/image_name.h"
-#include "sim/run/plan/program_roles.h"
+#include "sim/run/roles/program_roles.h"
 #include "sim/run/scenario.h"
 
 namespace seedbed::servers::wire {

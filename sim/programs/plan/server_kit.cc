@@ -13,7 +13,7 @@
 #include "sim/programs/plan/options.pb.h"
 #include "sim/programs/plan/program_plan.h"
 #include "sim/run/assignment.h"
-#include "sim/run/plan/program_roles.h"
+#include "sim/run/roles/program_roles.h"
 #include "sim/run/suggest.h"
 
 namespace seedbed::programs {

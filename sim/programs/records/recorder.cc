@@ -15,8 +15,8 @@
 #include "sim/programs/records/distance.h"
 #include "sim/programs/records/records.pb.h"
 #include "sim/programs/records/values.h"
-#include "sim/run/plan/observations.h"
-#include "sim/world/display/shown_state.h"
+#include "sim/run/roles/observations.h"
+#include "sim/world/shown_state.h"
 
 namespace seedbed::programs {
 namespace {

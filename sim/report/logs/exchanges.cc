@@ -7,7 +7,7 @@
 #include <tuple>
 #include <utility>
 
-#include "sim/core/text/strings.h"
+#include "sim/core/strings.h"
 #include "sim/world/connection.pb.h"
 
 namespace seedbed {

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "sim/check/text.h"
-#include "sim/core/text/strings.h"
+#include "sim/core/strings.h"
 #include "sim/history/printable.h"
 #include "sim/report/page/operations.h"
 #include "sim/report/payload_fields.h"

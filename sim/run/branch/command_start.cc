@@ -7,8 +7,8 @@
 #include "sim/core/hash.h"
 #include "sim/core/host/shortage.h"
 #include "sim/run/attempts.h"
-#include "sim/run/plan/option_value.h"
 #include "sim/run/plan/subject.h"
+#include "sim/run/roles/option_value.h"
 #include "sim/run/simulation.h"
 
 namespace seedbed {

@@ -6,7 +6,7 @@
 
 #include "sim/core/hash.h"
 #include "sim/run/attempts.h"
-#include "sim/run/plan/setup_phase.h"
+#include "sim/run/roles/setup_phase.h"
 #include "sim/run/simulation.h"
 #include "sim/workload/sites.h"
 

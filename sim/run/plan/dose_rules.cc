@@ -11,9 +11,9 @@
 #include "sim/fault/aimed_files.h"
 #include "sim/fault/catalogue.h"
 #include "sim/fault/program_faults.h"
-#include "sim/run/plan/member_roles.h"
-#include "sim/run/plan/program_roles.h"
 #include "sim/run/plan/subject.h"
+#include "sim/run/roles/member_roles.h"
+#include "sim/run/roles/program_roles.h"
 #include "sim/run/suggest.h"
 
 namespace seedbed {

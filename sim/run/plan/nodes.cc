@@ -11,9 +11,9 @@
 #include "sim/run/defaults.h"
 #include "sim/run/plan/final_reads.h"
 #include "sim/run/plan/phases.h"
-#include "sim/run/plan/program_roles.h"
-#include "sim/run/plan/setup_phase.h"
 #include "sim/run/rates.h"
+#include "sim/run/roles/program_roles.h"
+#include "sim/run/roles/setup_phase.h"
 #include "sim/run/simulation.h"
 
 namespace seedbed {

@@ -1,6 +1,6 @@
 #include "sim/run/plan/subject.h"
 
-#include "sim/run/plan/program_roles.h"
+#include "sim/run/roles/program_roles.h"
 
 namespace seedbed {
 namespace {

@@ -4,7 +4,7 @@
 
 #include "sim/child/host/project.h"
 #include "sim/core/join.h"
-#include "sim/explore/manifest/manifest.h"
+#include "sim/explore/replay/manifest.h"
 #include "sim/guest/file_tree.h"
 #include "sim/image/bundle.h"
 #include "tools/cli/exec/write_back.h"

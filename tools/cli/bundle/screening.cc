@@ -10,9 +10,9 @@
 #include "sim/child/secrets/secret_rules.h"
 #include "sim/child/secrets/secrets.h"
 #include "sim/core/join.h"
-#include "sim/core/text/strings.h"
-#include "sim/explore/manifest/manifest.h"
-#include "sim/explore/manifest/variables.h"
+#include "sim/core/strings.h"
+#include "sim/explore/replay/manifest.h"
+#include "sim/explore/replay/variables.h"
 #include "tools/cli/common/selection.h"
 
 namespace seedbed {

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "sim/child/command.h"
-#include "sim/run/plan/program_roles.h"
+#include "sim/run/roles/program_roles.h"
 #include "tools/cli/ci/paths.h"
 
 namespace seedbed {

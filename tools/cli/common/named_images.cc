@@ -12,7 +12,7 @@
 #include "sim/image/image.h"
 #include "sim/programs/plan/program_plan.h"
 #include "sim/report/text.h"
-#include "sim/run/plan/program_roles.h"
+#include "sim/run/roles/program_roles.h"
 
 namespace seedbed {
 namespace {

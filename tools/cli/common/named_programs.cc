@@ -18,9 +18,9 @@
 #include "sim/guest/guest.h"
 #include "sim/guest/trace/launch.h"
 #include "sim/report/text.h"
-#include "sim/run/plan/composer_role.h"
-#include "sim/run/plan/program_roles.h"
 #include "sim/run/plan/subject.h"
+#include "sim/run/roles/composer_role.h"
+#include "sim/run/roles/program_roles.h"
 #include "tools/cli/common/named_images.h"
 #include "tools/cli/common/surroundings/surroundings.h"
 

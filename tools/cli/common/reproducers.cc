@@ -6,7 +6,7 @@
 
 #include "sim/core/arena/arena.h"
 #include "sim/core/check.h"
-#include "sim/explore/reproducer/program_paths.h"
+#include "sim/explore/replay/program_paths.h"
 #include "sim/explore/reproducer/shrink.h"
 #include "sim/report/event_log.h"
 #include "tools/cli/common/crash.h"

@@ -13,7 +13,7 @@
 #include "sim/compose/project.h"
 #include "sim/core/check.h"
 #include "sim/core/join.h"
-#include "sim/core/text/strings.h"
+#include "sim/core/strings.h"
 #include "sim/history/formats/encoding.h"
 #include "sim/run/suggest.h"
 

@@ -10,11 +10,11 @@
 #include "sim/child/secrets/secrets.h"
 #include "sim/core/check.h"
 #include "sim/core/join.h"
-#include "sim/core/text/strings.h"
-#include "sim/explore/manifest/manifest.h"
-#include "sim/explore/reproducer/recorded_rules.h"
-#include "sim/run/plan/program_roles.h"
+#include "sim/core/strings.h"
+#include "sim/explore/replay/manifest.h"
+#include "sim/explore/replay/recorded_rules.h"
 #include "sim/run/plan/subject.h"
+#include "sim/run/roles/program_roles.h"
 
 namespace seedbed {
 namespace {

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "sim/core/text/strings.h"
+#include "sim/core/strings.h"
 #include "sim/explore/expectation.h"
 #include "sim/explore/reproducer/roles.h"
 #include "sim/report/report.h"

@@ -5,7 +5,7 @@
 #include <fstream>
 
 #include "sim/core/hash.h"
-#include "sim/explore/manifest/variables.h"
+#include "sim/explore/replay/variables.h"
 #include "sim/explore/reproducer/reproducer.h"
 #include "sim/report/text.h"
 #include "tools/cli/common/crash.h"

@@ -7,12 +7,12 @@
 #include <utility>
 
 #include "sim/core/check.h"
-#include "sim/explore/byte_comparison.h"
-#include "sim/explore/limit_endings.h"
+#include "sim/explore/replay/byte_comparison.h"
+#include "sim/explore/replay/limit_endings.h"
 #include "sim/explore/twice.h"
-#include "sim/run/plan/futile_faults.h"
-#include "sim/run/plan/program_roles.h"
+#include "sim/run/gaps/futile_faults.h"
 #include "sim/run/plan/subject.h"
+#include "sim/run/roles/program_roles.h"
 #include "tools/cli/common/interrupt.h"
 #include "tools/cli/common/progress.h"
 #include "tools/cli/common/reproducers.h"

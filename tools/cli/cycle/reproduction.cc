@@ -2,8 +2,8 @@
 
 #include <fmt/format.h>
 
-#include "sim/explore/limit_endings.h"
-#include "sim/explore/reproducer/program_regression.h"
+#include "sim/explore/replay/limit_endings.h"
+#include "sim/explore/replay/program_regression.h"
 #include "sim/explore/reproducer/regress.h"
 #include "sim/report/text.h"
 #include "tools/cli/common/surroundings/bundles.h"

@@ -9,8 +9,8 @@
 #include <string>
 #include <vector>
 
-#include "sim/explore/byte_comparison.h"
-#include "sim/explore/manifest/differences.h"
+#include "sim/explore/replay/byte_comparison.h"
+#include "sim/explore/replay/differences.h"
 #include "sim/explore/reproducer/reproducer.h"
 #include "tools/cli/common/context.h"
 #include "tools/cli/common/json.h"

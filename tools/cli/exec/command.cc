@@ -10,10 +10,10 @@
 
 #include "sim/core/check.h"
 #include "sim/core/join.h"
-#include "sim/explore/limit_endings.h"
-#include "sim/explore/manifest/variables.h"
+#include "sim/explore/replay/limit_endings.h"
+#include "sim/explore/replay/variables.h"
 #include "sim/report/text.h"
-#include "sim/run/plan/exec_names.h"
+#include "sim/run/roles/exec_names.h"
 #include "tools/cli/common/arguments.h"
 #include "tools/cli/common/named_programs.h"
 #include "tools/cli/common/partial_program.h"

@@ -7,7 +7,7 @@
 #include <system_error>
 
 #include "sim/child/variables.h"
-#include "sim/core/text/strings.h"
+#include "sim/core/strings.h"
 #include "sim/guest/code/elf_file.h"
 #include "sim/guest/code/runtime_files.h"
 #include "tools/cli/common/selection.h"

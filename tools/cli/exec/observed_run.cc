@@ -7,7 +7,7 @@
 
 #include "sim/core/guard.h"
 #include "sim/core/stall_event.h"
-#include "sim/run/plan/exec_names.h"
+#include "sim/run/roles/exec_names.h"
 #include "tools/cli/common/output_file.h"
 #include "tools/cli/common/safe_output.h"
 #include "tools/cli/exec/write_back.h"

@@ -11,7 +11,7 @@
 #include "sim/core/check.h"
 #include "sim/explore/expectation.h"
 #include "sim/report/text.h"
-#include "sim/run/gaps.h"
+#include "sim/run/gaps/gaps.h"
 #include "sim/run/simulation.h"
 #include "tools/cli/common/interrupt.h"
 #include "tools/cli/common/json.h"

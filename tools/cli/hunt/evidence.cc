@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "sim/core/join.h"
-#include "sim/run/plan/test_evidence.h"
+#include "sim/run/gaps/test_evidence.h"
 
 namespace seedbed {
 namespace {

@@ -10,7 +10,7 @@
 #include "sim/core/join.h"
 #include "sim/explore/campaign/groups.h"
 #include "sim/report/text.h"
-#include "sim/run/plan/program_roles.h"
+#include "sim/run/roles/program_roles.h"
 #include "tools/cli/ci/junit_format.h"
 #include "tools/cli/ci/paths.h"
 #include "tools/cli/hunt/alerts.h"

@@ -15,7 +15,7 @@
 #include "sim/core/check.h"
 #include "sim/explore/campaign/ledger.h"
 #include "sim/report/text.h"
-#include "sim/run/plan/program_roles.h"
+#include "sim/run/roles/program_roles.h"
 #include "tools/cli/common/arguments.h"
 #include "tools/cli/common/interrupt.h"
 #include "tools/cli/common/reproducers.h"

@@ -13,7 +13,7 @@
 
 #include "sim/core/check.h"
 #include "sim/core/join.h"
-#include "sim/core/text/strings.h"
+#include "sim/core/strings.h"
 #include "sim/report/text.h"
 #include "tools/cli/common/selection.h"
 #include "tools/cli/common/verb.h"

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <thread>
 
-#include "sim/core/text/strings.h"
+#include "sim/core/strings.h"
 #include "tools/cli/common/arguments.h"
 #include "tools/cli/common/partial_program.h"
 #include "tools/cli/learn/exercise_folder.h"

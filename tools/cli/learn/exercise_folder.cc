@@ -7,7 +7,7 @@
 #include <set>
 
 #include "sim/child/command.h"
-#include "sim/run/plan/program_roles.h"
+#include "sim/run/roles/program_roles.h"
 
 namespace seedbed::learn {
 namespace {

@@ -6,7 +6,7 @@
 #include <cctype>
 #include <sstream>
 
-#include "sim/core/text/strings.h"
+#include "sim/core/strings.h"
 #include "tools/cli/common/json.h"
 #include "tools/cli/common/selection.h"
 #include "tools/cli/learn/marking.h"

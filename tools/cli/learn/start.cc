@@ -6,7 +6,7 @@
 #include <set>
 
 #include "sim/core/join.h"
-#include "sim/core/text/strings.h"
+#include "sim/core/strings.h"
 #include "sim/report/text.h"
 #include "tools/cli/common/json.h"
 #include "tools/cli/learn/exercise_folder.h"

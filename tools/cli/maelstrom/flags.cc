@@ -13,7 +13,7 @@
 #include "protocols/maelstrom/services/standard.h"
 #include "sim/core/check.h"
 #include "sim/core/join.h"
-#include "sim/core/text/strings.h"
+#include "sim/core/strings.h"
 #include "tools/cli/common/scenario_files.h"
 #include "tools/cli/common/verb.h"
 #include "tools/cli/help.h"

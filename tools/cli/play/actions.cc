@@ -10,8 +10,8 @@
 #include "sim/fault/catalogue.h"
 #include "sim/report/text.h"
 #include "sim/run/simulation.h"
-#include "sim/world/links/stray_delay.h"
 #include "sim/world/sites.h"
+#include "sim/world/stray_delay.h"
 #include "tools/cli/play/listed_faults.h"
 #include "tools/cli/play/request_fields.h"
 

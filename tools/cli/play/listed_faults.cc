@@ -6,8 +6,8 @@
 
 #include "sim/core/join.h"
 #include "sim/report/sections.h"
-#include "sim/world/links/stray_delay.h"
 #include "sim/world/sites.h"
+#include "sim/world/stray_delay.h"
 
 namespace seedbed::play {
 namespace {

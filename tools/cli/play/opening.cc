@@ -6,8 +6,8 @@
 #include <filesystem>
 
 #include "sim/run/defaults.h"
-#include "sim/run/plan/setup_phase.h"
 #include "sim/run/plan/subject.h"
+#include "sim/run/roles/setup_phase.h"
 #include "sim/run/simulation.h"
 #include "sim/run/suggest.h"
 #include "tools/cli/common/arguments.h"

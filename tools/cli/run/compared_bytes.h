@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "sim/explore/byte_comparison.h"
+#include "sim/explore/replay/byte_comparison.h"
 #include "tools/cli/common/json.h"
 
 namespace seedbed {

@@ -10,12 +10,12 @@
 #include <optional>
 #include <utility>
 
-#include "sim/explore/byte_comparison.h"
 #include "sim/explore/expectation.h"
-#include "sim/explore/limit_endings.h"
-#include "sim/explore/manifest/differences.h"
-#include "sim/explore/manifest/variables.h"
 #include "sim/explore/record.h"
+#include "sim/explore/replay/byte_comparison.h"
+#include "sim/explore/replay/differences.h"
+#include "sim/explore/replay/limit_endings.h"
+#include "sim/explore/replay/variables.h"
 #include "sim/report/event_log.h"
 #include "sim/report/sections.h"
 #include "sim/run/plan/subject.h"

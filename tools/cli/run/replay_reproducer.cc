@@ -4,8 +4,8 @@
 
 #include "sim/core/join.h"
 #include "sim/explore/expectation.h"
-#include "sim/explore/manifest/variables.h"
 #include "sim/explore/record.h"
+#include "sim/explore/replay/variables.h"
 #include "sim/report/event_log.h"
 #include "sim/report/text.h"
 #include "sim/run/plan/subject.h"

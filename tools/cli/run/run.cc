@@ -6,15 +6,15 @@
 #include <optional>
 #include <utility>
 
-#include "sim/explore/byte_comparison.h"
 #include "sim/explore/expectation.h"
 #include "sim/explore/record.h"
+#include "sim/explore/replay/byte_comparison.h"
 #include "sim/explore/reproducer/small_run.h"
 #include "sim/report/event_log.h"
 #include "sim/report/waits.h"
-#include "sim/run/plan/futile_faults.h"
-#include "sim/run/plan/program_roles.h"
+#include "sim/run/gaps/futile_faults.h"
 #include "sim/run/plan/subject.h"
+#include "sim/run/roles/program_roles.h"
 #include "tools/cli/common/arguments.h"
 #include "tools/cli/common/context.h"
 #include "tools/cli/common/crash.h"

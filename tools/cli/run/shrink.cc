@@ -10,8 +10,8 @@
 #include <optional>
 
 #include "sim/core/check.h"
-#include "sim/explore/byte_comparison.h"
-#include "sim/explore/manifest/variables.h"
+#include "sim/explore/replay/byte_comparison.h"
+#include "sim/explore/replay/variables.h"
 #include "sim/report/sections.h"
 #include "sim/report/text.h"
 #include "sim/run/plan/subject.h"

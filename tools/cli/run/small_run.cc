@@ -9,7 +9,7 @@
 #include "sim/explore/reproducer/shrink.h"
 #include "sim/explore/reproducer/small_run.h"
 #include "sim/report/text.h"
-#include "sim/run/plan/program_roles.h"
+#include "sim/run/roles/program_roles.h"
 #include "sim/run/simulation.h"
 #include "tools/cli/common/from_outside.h"
 #include "tools/cli/common/text.h"

@@ -8,8 +8,8 @@
 #include "sim/core/check.h"
 #include "sim/core/join.h"
 #include "sim/run/plan/nodes.h"
-#include "sim/run/plan/program_roles.h"
 #include "sim/run/plan/subject.h"
+#include "sim/run/roles/program_roles.h"
 #include "sim/run/simulation.h"
 
 namespace seedbed {

@@ -10,7 +10,7 @@
 
 #include "sim/report/sections.h"
 #include "sim/report/text.h"
-#include "sim/run/gaps.h"
+#include "sim/run/gaps/gaps.h"
 #include "tools/cli/ci/junit_format.h"
 #include "tools/cli/ci/paths.h"
 #include "tools/cli/hunt/controls.h"

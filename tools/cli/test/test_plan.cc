@@ -7,8 +7,8 @@
 
 #include "sim/core/join.h"
 #include "sim/report/text.h"
-#include "sim/run/gaps.h"
-#include "sim/run/plan/futile_faults.h"
+#include "sim/run/gaps/futile_faults.h"
+#include "sim/run/gaps/gaps.h"
 #include "tools/cli/test/failures.h"
 
 namespace seedbed {

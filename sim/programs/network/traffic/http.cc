@@ -8,7 +8,7 @@
 #include <optional>
 #include <utility>
 
-#include "sim/core/text/strings.h"
+#include "sim/core/strings.h"
 #include "sim/programs/network/traffic/byte_text.h"
 #include "sim/programs/network/traffic/decoder.h"
 

@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "sim/core/text/strings.h"
+#include "sim/core/strings.h"
 #include "sim/programs/network/traffic/byte_text.h"
 #include "sim/programs/network/traffic/decoder.h"
 

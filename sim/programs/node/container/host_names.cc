@@ -7,9 +7,9 @@
 #include <set>
 
 #include "sim/core/hash.h"
-#include "sim/core/text/strings.h"
+#include "sim/core/strings.h"
 #include "sim/run/plan/nodes.h"
-#include "sim/run/plan/program_roles.h"
+#include "sim/run/roles/program_roles.h"
 
 namespace seedbed::programs {
 

@@ -9,7 +9,7 @@
 #include "sim/core/guard.h"
 #include "sim/guest/call.h"
 #include "sim/programs/records/values.h"
-#include "sim/run/plan/unsimulated_use.h"
+#include "sim/run/roles/unsimulated_use.h"
 
 namespace seedbed::programs {
 namespace {

@@ -7,7 +7,7 @@
 
 #include "sim/core/check.h"
 #include "sim/core/join.h"
-#include "sim/core/text/strings.h"
+#include "sim/core/strings.h"
 #include "sim/guest/code/runtime_files.h"
 #include "tools/cli/exec/suite/native_commands.h"
 #include "tools/cli/exec/suite/test_runner.h"

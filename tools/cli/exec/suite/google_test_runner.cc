@@ -1,7 +1,7 @@
 // The binaries of GoogleTest. See "Selecting Tests" in its advanced guide.
 #include <algorithm>
 
-#include "sim/core/text/strings.h"
+#include "sim/core/strings.h"
 #include "tools/cli/exec/suite/native_commands.h"
 #include "tools/cli/exec/suite/test_runner.h"
 

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "sim/core/join.h"
-#include "sim/run/plan/exec_names.h"
+#include "sim/run/roles/exec_names.h"
 #include "tools/cli/common/json.h"
 #include "tools/cli/cycle/cycle.h"
 #include "tools/cli/exec/scenario.h"

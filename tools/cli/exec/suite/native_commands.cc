@@ -10,7 +10,7 @@
 #include "sim/child/forked.h"
 #include "sim/child/variables.h"
 #include "sim/core/check.h"
-#include "sim/core/text/strings.h"
+#include "sim/core/strings.h"
 #include "sim/guest/code/elf_file.h"
 #include "sim/run/text/text_blocks.h"
 #include "tools/cli/common/output_file.h"

@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "sim/core/join.h"
-#include "sim/core/text/strings.h"
+#include "sim/core/strings.h"
 #include "sim/report/text.h"
 #include "sim/run/text/text_blocks.h"
 #include "tools/cli/ci/junit_format.h"

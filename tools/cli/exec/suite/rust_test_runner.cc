@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "sim/core/check.h"
-#include "sim/core/text/strings.h"
+#include "sim/core/strings.h"
 #include "tools/cli/common/json.h"
 #include "tools/cli/exec/suite/native_commands.h"
 #include "tools/cli/exec/suite/test_runner.h"

@@ -8,7 +8,7 @@
 #include "sim/child/command.h"
 #include "sim/core/check.h"
 #include "sim/core/join.h"
-#include "sim/core/text/strings.h"
+#include "sim/core/strings.h"
 
 namespace seedbed {
 

@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "sim/explore/manifest/variables.h"
+#include "sim/explore/replay/variables.h"
 #include "sim/report/text.h"
 #include "sim/run/plan/subject.h"
 #include "sim/trace/diff.h"

@@ -21,7 +21,7 @@
 
 #include "sim/child/command.h"
 #include "sim/core/check.h"
-#include "sim/core/text/strings.h"
+#include "sim/core/strings.h"
 #include "sim/explore/last_words.h"
 #include "tools/cli/common/exit_code.h"
 

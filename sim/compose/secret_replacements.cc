@@ -1,4 +1,4 @@
-#include "sim/compose/secrets/replacements.h"
+#include "sim/compose/secret_replacements.h"
 
 #include <algorithm>
 #include <cctype>

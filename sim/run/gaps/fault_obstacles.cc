@@ -1,6 +1,6 @@
 // The nemesis draws the mildest faults that a dose allows, and each is held against the bounds as
 // Injector::may_begin() would hold it in a world without any other fault.
-#include "sim/run/plan/fault_obstacles.h"
+#include "sim/run/gaps/fault_obstacles.h"
 
 #include <fmt/format.h>
 
@@ -12,8 +12,8 @@
 #include "sim/run/plan/fault_bounds.h"
 #include "sim/run/plan/fault_mix.h"
 #include "sim/run/plan/phases.h"
-#include "sim/run/plan/program_roles.h"
 #include "sim/run/plan/subject.h"
+#include "sim/run/roles/program_roles.h"
 #include "sim/run/simulation.h"
 
 namespace seedbed {

@@ -1,4 +1,4 @@
-#include "sim/run/gaps.h"
+#include "sim/run/gaps/gaps.h"
 
 #include <fmt/format.h>
 
@@ -8,9 +8,9 @@
 #include <map>
 #include <utility>
 
+#include "sim/run/gaps/test_evidence.h"
 #include "sim/run/plan/phases.h"
-#include "sim/run/plan/program_roles.h"
-#include "sim/run/plan/test_evidence.h"
+#include "sim/run/roles/program_roles.h"
 #include "sim/run/suggest.h"
 
 namespace seedbed {

@@ -1,4 +1,4 @@
-#include "sim/explore/reproducer/program_regression.h"
+#include "sim/explore/replay/program_regression.h"
 
 #include <fmt/format.h>
 
@@ -8,13 +8,13 @@
 #include <utility>
 
 #include "sim/child/secrets/secrets.h"
-#include "sim/explore/byte_comparison.h"
 #include "sim/explore/expectation.h"
-#include "sim/explore/limit_endings.h"
-#include "sim/explore/reproducer/moved_stalls.h"
-#include "sim/explore/reproducer/nearby_schedules.h"
-#include "sim/run/gaps.h"
-#include "sim/run/plan/program_roles.h"
+#include "sim/explore/replay/byte_comparison.h"
+#include "sim/explore/replay/limit_endings.h"
+#include "sim/explore/replay/moved_stalls.h"
+#include "sim/explore/replay/nearby_schedules.h"
+#include "sim/run/gaps/gaps.h"
+#include "sim/run/roles/program_roles.h"
 
 namespace seedbed {
 namespace {

@@ -1,4 +1,4 @@
-#include "sim/run/plan/role_files.h"
+#include "sim/run/roles/role_files.h"
 
 #include <fmt/format.h>
 
@@ -9,7 +9,7 @@
 
 #include "sim/core/guard.h"
 #include "sim/history/formats/encoding.h"
-#include "sim/run/plan/program_roles.h"
+#include "sim/run/roles/program_roles.h"
 
 namespace seedbed {
 

@@ -1,11 +1,11 @@
-#include "sim/run/plan/test_evidence.h"
+#include "sim/run/gaps/test_evidence.h"
 
 #include <algorithm>
 #include <tuple>
 
 #include "sim/fault/catalogue.h"
 #include "sim/run/plan/nodes.h"
-#include "sim/run/plan/program_roles.h"
+#include "sim/run/roles/program_roles.h"
 
 namespace seedbed {
 namespace {

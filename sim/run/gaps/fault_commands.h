@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "sim/core/event.h"
-#include "sim/run/gaps.h"
+#include "sim/run/gaps/gaps.h"
 
 namespace seedbed {
 

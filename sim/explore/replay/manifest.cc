@@ -1,4 +1,4 @@
-#include "sim/explore/manifest/manifest.h"
+#include "sim/explore/replay/manifest.h"
 
 #include <fmt/format.h>
 #include <google/protobuf/reflection.h>
@@ -13,12 +13,12 @@
 #include "sim/child/secrets/secret_rules.h"
 #include "sim/child/test_template.h"
 #include "sim/core/hash.h"
-#include "sim/core/text/strings.h"
-#include "sim/explore/manifest/variables.h"
+#include "sim/core/strings.h"
+#include "sim/explore/replay/variables.h"
 #include "sim/guest/run_inputs.h"
-#include "sim/run/plan/composer_role.h"
-#include "sim/run/plan/option_value.h"
-#include "sim/run/plan/program_roles.h"
+#include "sim/run/roles/composer_role.h"
+#include "sim/run/roles/option_value.h"
+#include "sim/run/roles/program_roles.h"
 
 namespace seedbed {
 namespace {

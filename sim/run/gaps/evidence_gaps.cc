@@ -10,7 +10,7 @@
 #include "sim/core/join.h"
 #include "sim/fault/catalogue.h"
 #include "sim/run/defaults.h"
-#include "sim/run/plan/test_evidence.h"
+#include "sim/run/gaps/test_evidence.h"
 
 namespace seedbed {
 namespace {

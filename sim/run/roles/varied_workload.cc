@@ -1,4 +1,4 @@
-#include "sim/run/plan/varied_workload.h"
+#include "sim/run/roles/varied_workload.h"
 
 #include <fmt/format.h>
 
@@ -9,8 +9,8 @@
 
 #include "sim/run/defaults.h"
 #include "sim/run/draw.h"
-#include "sim/run/plan/composer_role.h"
-#include "sim/run/plan/program_roles.h"
+#include "sim/run/roles/composer_role.h"
+#include "sim/run/roles/program_roles.h"
 
 namespace seedbed {
 namespace {

@@ -5,7 +5,7 @@
 //      the peer, or one delayed message, therefore changes no timeout. Only a new route needs
 //      just one slow answer, if another route is slow already.
 //   2. One answer at most doubles the round trip of a slow route.
-#include "sim/world/links/round_trips.h"
+#include "sim/world/round_trips.h"
 
 #include <algorithm>
 

@@ -58,7 +58,7 @@ enum class GapSign : char {
   kTurnsTaken = 'n',    // normal turns that clients of the role `subject` took
   kTurnsSkipped = 'k',  // and those that they were too busy for
   kOmitted = 'x',       // runs of a varied workload that left out the operation `subject`
-  // The commands on which faults depend (sim/run/plan/fault_commands.cc):
+  // The commands on which faults depend (sim/run/gaps/fault_commands.cc):
   kCommandOk = 'L',      // runs in which the command `subject` succeeded
   kCommandFailed = 'M',  // the weight of its failures in the other runs
   // The evidence about a node, which is the `detail`. Its role is the `subject`:

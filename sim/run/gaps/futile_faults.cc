@@ -1,4 +1,4 @@
-#include "sim/run/plan/futile_faults.h"
+#include "sim/run/gaps/futile_faults.h"
 
 #include <fmt/format.h>
 
@@ -7,10 +7,10 @@
 #include <utility>
 
 #include "sim/run/draw.h"
-#include "sim/run/plan/fault_commands.h"
+#include "sim/run/gaps/fault_commands.h"
+#include "sim/run/gaps/fault_obstacles.h"
 #include "sim/run/plan/fault_mix.h"
-#include "sim/run/plan/fault_obstacles.h"
-#include "sim/run/plan/program_roles.h"
+#include "sim/run/roles/program_roles.h"
 
 namespace seedbed {
 namespace {

@@ -1,4 +1,4 @@
-#include "sim/explore/reproducer/program_paths.h"
+#include "sim/explore/replay/program_paths.h"
 
 #include <algorithm>
 #include <filesystem>
@@ -10,9 +10,9 @@
 #include "sim/child/host/project.h"
 #include "sim/child/quoted_word.h"
 #include "sim/core/join.h"
-#include "sim/run/plan/composer_role.h"
-#include "sim/run/plan/option_value.h"
-#include "sim/run/plan/program_roles.h"
+#include "sim/run/roles/composer_role.h"
+#include "sim/run/roles/option_value.h"
+#include "sim/run/roles/program_roles.h"
 
 namespace seedbed {
 namespace {

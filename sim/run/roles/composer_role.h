@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "sim/run/plan/program_roles.h"
+#include "sim/run/roles/program_roles.h"
 #include "sim/run/scenario.pb.h"
 
 namespace seedbed {

@@ -1,4 +1,4 @@
-#include "sim/explore/manifest/variables.h"
+#include "sim/explore/replay/variables.h"
 
 #include <fmt/format.h>
 
@@ -10,8 +10,8 @@
 #include "sim/child/secrets/secret_rules.h"
 #include "sim/child/secrets/secrets.h"
 #include "sim/core/hash.h"
-#include "sim/core/text/strings.h"
-#include "sim/explore/manifest/manifest.h"
+#include "sim/core/strings.h"
+#include "sim/explore/replay/manifest.h"
 
 namespace seedbed {
 namespace {

@@ -1,5 +1,5 @@
 // TestEvidence: what runs of programs did to each node, and what their checks could see. It is read
-// from the signs of gaps (sim/run/gaps.h), so it describes one run or any number of them.
+// from the signs of gaps (sim/run/gaps/gaps.h), so it describes one run or any number of them.
 //
 //   const TestEvidence evidence = evidence_in(totals.gap_signs);
 //   for (const NodeEvidence& node : evidence.nodes) print(node.name, node.connections);
@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "sim/fault/fault_plan.h"
-#include "sim/run/gaps.h"
+#include "sim/run/gaps/gaps.h"
 
 namespace seedbed {
 

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/run/gaps.h"
+#include "sim/run/gaps/gaps.h"
 #include "sim/run/scenario.h"
 
 namespace seedbed {

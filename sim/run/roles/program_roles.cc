@@ -1,4 +1,4 @@
-#include "sim/run/plan/program_roles.h"
+#include "sim/run/roles/program_roles.h"
 
 #include <fmt/format.h>
 
@@ -8,7 +8,7 @@
 #include <string_view>
 
 #include "sim/run/defaults.h"
-#include "sim/run/plan/composer_role.h"
+#include "sim/run/roles/composer_role.h"
 
 namespace seedbed {
 namespace {

@@ -1,9 +1,9 @@
-#include "sim/explore/reproducer/recorded_rules.h"
+#include "sim/explore/replay/recorded_rules.h"
 
 #include <memory>
 
-#include "sim/run/plan/option_value.h"
 #include "sim/run/plan/subject.h"
+#include "sim/run/roles/option_value.h"
 
 namespace seedbed {
 namespace {

@@ -3,7 +3,7 @@
 //
 // The subject of a sign is the name of a fault, a blank, the letter of the Use, and the command.
 // The detail of a failure is its end, a bar, and its output.
-#include "sim/run/plan/fault_commands.h"
+#include "sim/run/gaps/fault_commands.h"
 
 #include <fmt/format.h>
 

@@ -1,4 +1,4 @@
-#include "sim/run/plan/drawn_settings.h"
+#include "sim/run/roles/drawn_settings.h"
 
 #include <fmt/format.h>
 
@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "sim/run/draw.h"
-#include "sim/run/plan/role_files.h"
+#include "sim/run/roles/role_files.h"
 
 namespace seedbed {
 namespace {
