@@ -154,7 +154,7 @@ std::string dump_beginning_with(const Kernel& kernel, std::vector<const Thread*>
     text += fmt::format("{} {}\n", title_in_dump(*threads[i]), activity_of(kernel, *threads[i]));
     const Tracee& tracee = threads[i]->tracee;
     const std::vector<Frame> native = call_stack_of(tracee, kMaxDumpedFrames);
-    if (!kernel.options.has_first_rules) {
+    if (kernel.options.rules.reads_script_frames) {
       for (const ScriptFrame& frame : python_frames_of(tracee, native, kMaxDumpedFrames))
         text += fmt::format("  {}\n", frame.text());
     }

@@ -74,7 +74,7 @@ class Stretch {
         !handle_any(with_traps([&] { return instruments_->before_stretch(thread_); })))
       return false;
     if (known.period > 0) return retry_loop(known);
-    if (kernel_.options.has_first_rules) return true;
+    if (!kernel_.options.rules.charges_for_work) return true;
     return handle_any(readings_.count_gaps([&] {
       return instruments_ == nullptr ? step_once(tracee_)
                                      : instruments_->step_without_visit(thread_);
@@ -115,7 +115,8 @@ class Stretch {
     }
     if (tracee_.is_at_call_entry()) {
       const SystemCall call = tracee_.registers().call();
-      if (changes_only_memory(call) && !kernel_.options.has_first_rules && needs_placement(call))
+      if (changes_only_memory(call) && kernel_.options.rules.places_mappings &&
+          needs_placement(call))
         return place_mapping(call);
       if (changes_only_memory(call) && host_limits_memory()) return execute_memory_call();
     }
@@ -262,7 +263,7 @@ class Stretch {
   }
 
   bool emulate_instruction() {
-    if (!kernel_.options.has_first_rules && answer_query(tracee_)) return true;
+    if (kernel_.options.rules.has_virtual_processor && answer_query(tracee_)) return true;
     const std::string code = tracee_.read_available(tracee_.registers().instruction_pointer(), 3);
     // The counter runs at 1 GHz. It ticks only for instructions that read it.
     const Duration counter = kernel_.now() + kClockReadCost;
@@ -308,7 +309,7 @@ class Stretch {
       SpinProbe probe = probe_within({.steps = kStepsOfProbeAfterSurvey});
       if (probe.stop || !probe.cycle.instructions.empty()) return probe;
     }
-    const bool reads_clock = !kernel_.options.has_first_rules &&
+    const bool reads_clock = kernel_.options.rules.charges_for_work &&
                              read_clock_at_ >= Duration(step_limit(kernel_)) / kPartsOfStepLimit;
     if (is_overdue && reads_clock && !loop.waits) fail_as_untimed(kernel_, thread_);
     if (may_repeat && !loop.stop &&

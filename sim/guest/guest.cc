@@ -33,7 +33,7 @@ void join_world(Kernel& kernel, Port& port) {
   kernel.entropy = port.random_bits();
   kernel.vdso.clock().monotonic = {};
   kernel.vdso.clock().until_slow_reading =
-      kernel.options.has_first_rules ? INT64_MAX : kReadingsPerSlowOne;
+      kernel.options.rules.charges_for_work ? kReadingsPerSlowOne : INT64_MAX;
   kernel.synchronize_clock();
   kernel.advance_clock(kernel.options.start_delay);
   kernel.started = kernel.now();

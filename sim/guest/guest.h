@@ -22,6 +22,7 @@
 #include <vector>
 
 #include "sim/child/child.h"
+#include "sim/child/program_rules.h"
 #include "sim/core/time.h"
 #include "sim/guest/credentials.h"
 #include "sim/guest/epoch.h"
@@ -61,7 +62,7 @@ struct GuestOptions {
   Duration wall_time_at_start = kWallTimeAtStart;
   bool finds_lock_cycles = false;  // run() throws Deadlock (deadlock.h)
   Duration min_sleep{};            // see Wait::slack
-  bool has_first_rules = false;    // Supervision::FIRST, for old reproducers
+  ProgramRules rules = kSecondRules;
   // The same for all incarnations of the machine; may be null.
   std::shared_ptr<RestartTemplate> restart_template = nullptr;
 };

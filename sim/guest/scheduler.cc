@@ -216,7 +216,7 @@ Thread* choose_thread(Kernel& kernel) {
   }
   // A writer and a reader that waits for all its bytes can take many turns before either finishes.
   while (runnable.empty() && std::exchange(kernel.has_moved_bytes, false) &&
-         !kernel.options.has_first_rules)
+         kernel.options.rules.continues_transfers)
     find_runnable_threads(kernel);
   if (runnable.size() < 2) return runnable.empty() ? nullptr : runnable.begin()->second;
   if (Thread* const urgent = urgent_thread(kernel)) return urgent;
@@ -342,7 +342,7 @@ bool run_threads(Kernel& kernel, Thread* thread) {
       end_busy_slice(kernel);
       return false;
     }
-    if (kernel.now() >= end_of_turn && !kernel.options.has_first_rules) {
+    if (kernel.now() >= end_of_turn && kernel.options.rules.charges_for_work) {
       end_turn_of_work(kernel);
       return false;
     }

@@ -48,7 +48,9 @@ std::vector<Layer> layers_of_sim() {
         "sim/workload/"},
        {"fmt/", "google/protobuf/"}},
       // What a scenario says about its programs. The loader and the command line read it too.
-      {"sim/programs/plan/", {"sim/core/", "sim/run/", "sim/image/image_name.h"}, {"fmt/"}},
+      {"sim/programs/plan/",
+       {"sim/core/", "sim/run/", "sim/child/program_rules.h", "sim/image/image_name.h"},
+       {"fmt/"}},
       // Runs the programs of users, for any protocol.
       {"sim/programs/",
        {"sim/core/", "sim/child/", "sim/guest/", "sim/image/", "sim/world/", "sim/fault/",

@@ -48,12 +48,13 @@ Outcome sys_mmap(const Call& call) {
   }
   const SystemCall real =
       call.with(call[0], call[1], call[2], call[3], mapped.host_descriptor, call[5]).raw;
-  const int64_t address = !call.kernel.options.has_first_rules && needs_placement(real)
+  const int64_t address = call.kernel.options.rules.places_mappings && needs_placement(real)
                               ? execute_with_placement(call.thread.tracee, real)
                               : call.thread.tracee.execute(real);
   call.process.was_refused_reservation |=
       judge_memory_call(call.process.host_id, call.raw, address);
-  if (address > 0 && (call[2] & PROT_EXEC) != 0 && !call.kernel.options.has_first_rules) {
+  if (address > 0 && (call[2] & PROT_EXEC) != 0 &&
+      call.kernel.options.rules.has_virtual_processor) {
     const auto begin = static_cast<Address>(address);
     const bool may_change = (call[3] & MAP_SHARED) != 0 || may_write;
     trap_queries(call.thread.tracee, {begin, begin + call[1], call[5], path, may_change});
@@ -66,7 +67,7 @@ Outcome sys_mmap(const Call& call) {
 // Which pages are resident depends on the host, so all count. msync(2) without flags only checks
 // that the range is aligned and mapped.
 Outcome sys_mincore(const Call& call) {
-  if (call.kernel.options.has_first_rules) return call.unsupported();
+  if (!call.kernel.options.rules.has_mincore) return call.unsupported();
   if (const int64_t error =
           call.thread.tracee.execute(call.with(call[0], call[1], 0).as(SYS_msync)))
     return error;

@@ -56,7 +56,7 @@ std::optional<Stop> stall_in_generated_code(Stalls& stalls, Thread& thread, std:
 }
 
 std::optional<std::string> unseen_in_scripts(const Kernel& kernel, const std::string& path) {
-  if (kernel.options.has_first_rules) return std::nullopt;
+  if (!kernel.options.rules.reads_script_frames) return std::nullopt;
   const KnownRuntime* const runtime = runtime_without_breakpoints_in(path);
   if (runtime == nullptr) return std::nullopt;
   return fmt::format(

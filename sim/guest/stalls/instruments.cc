@@ -66,7 +66,8 @@ void Instruments::select_sites(Breakpoints::Module& module, const Breakpoints& b
         fmt::format("no thread stalls in {}: it is the code of {}", module.name, runtime->name));
   if (const auto unseen = unseen_in_scripts(kernel_, module.mapping.path)) report_once(*unseen);
   // The initialization of Go's packages would use up the credit, and has nothing to race with.
-  module.awaits_concurrency = breakpoints.may_be_initializing && !kernel_.options.has_first_rules &&
+  module.awaits_concurrency = breakpoints.may_be_initializing &&
+                              kernel_.options.rules.stalls_await_concurrency &&
                               !module.table->concurrency_starts.empty();
   if (module.awaits_concurrency) return;
   const StallPlan& plan = stalls_.plan();

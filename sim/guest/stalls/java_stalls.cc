@@ -102,7 +102,7 @@ void JavaStalls::before_stretch(Thread& thread, std::string_view call) {
   if (is_in_ambush(thread)) end_ambush(thread);
   Breakpoints& process = *thread.process.breakpoints;
   if (!call.starts_with("clone") || !process.generates_code || stalls_.plan().kinds == 0 ||
-      kernel_.options.has_first_rules)
+      !kernel_.options.rules.stalls_java)
     return;
   if (process.jvm == nullptr) process.jvm = HotSpotLayout::of(thread.tracee);
   if (process.jvm == nullptr) return;
@@ -115,7 +115,7 @@ void JavaStalls::before_stretch(Thread& thread, std::string_view call) {
 
 bool JavaStalls::leaves_out(const std::string& path) const {
   std::error_code error;
-  return !kernel_.options.has_first_rules &&
+  return kernel_.options.rules.stalls_java &&
          std::filesystem::exists(std::filesystem::path(path).replace_filename("server/libjvm.so"),
                                  error);
 }

@@ -72,7 +72,7 @@ std::string place_in_script(const Kernel& kernel, const std::vector<Frame>& nati
 std::string place_of_stall(const Kernel& kernel, const Thread& thread) {
   const std::vector<Frame> native = call_stack_of(thread.tracee, kFramesSearchedForStall);
   // The sentence is part of the run's hash.
-  if (!kernel.options.has_first_rules) {
+  if (kernel.options.rules.reads_script_frames) {
     const std::vector<ScriptFrame> script = script_frames_of(thread, native);
     if (!script.empty()) return place_in_script(kernel, native, script);
   }

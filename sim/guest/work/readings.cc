@@ -27,7 +27,8 @@ bool is_before_call(const Tracee& tracee) {
 }  // namespace
 
 Readings::Readings(Kernel& kernel, Thread& thread) : kernel_(kernel), thread_(thread) {
-  allow(kernel.options.has_first_rules ? kReadingsPerPoll : thread.work.readings_until_stop());
+  allow(kernel.options.rules.charges_for_work ? thread.work.readings_until_stop()
+                                              : kReadingsPerPoll);
 }
 
 void Readings::allow(int64_t readings) {
@@ -81,7 +82,7 @@ std::optional<Stop> Readings::count_gaps(const std::function<std::optional<Stop>
 }
 
 void Readings::finish() {
-  if (kernel_.options.has_first_rules) return;
+  if (!kernel_.options.rules.charges_for_work) return;
   const bool is_at_call = thread_.state == Thread::State::kAtCall;
   const bool is_at_reading = is_at_call && reads_clock(thread_.tracee.registers().call());
   const bool bypasses_vdso = is_at_reading && made() <= allowed_;

@@ -74,7 +74,7 @@ guest::DataImage make_image(const ChildCommand& command, const guest::GuestOptio
                               .files = files,
                               .log = log,
                               .credentials = node.credentials,
-                              .has_first_rules = node.has_first_rules});
+                              .rules = node.rules});
   // Linux itself opens the first executable, its interpreter, and the loaders of all programs.
   for (const std::string& path : log->inputs()) inputs.note_with_loader(path);
   guest::DataImage image;
@@ -87,9 +87,9 @@ guest::DataImage make_image(const ChildCommand& command, const guest::GuestOptio
 // All that the image depends on, apart from the host.
 std::string key_of_image(const ChildCommand& command, const guest::GuestOptions& node) {
   const guest::Credentials& user = node.credentials;
-  std::string key = fmt::format("{} {} {} {} {} {}", user.user.effective, user.group.effective,
-                                node.has_first_rules, node.limits.step.count(),
-                                node.limits.memory_bytes, node.limits.output_bytes);
+  std::string key =
+      fmt::format("{} {} {} {} {} {}", user.user.effective, user.group.effective, node.rules.number,
+                  node.limits.step.count(), node.limits.memory_bytes, node.limits.output_bytes);
   if (const auto& closed = node.files->closed())
     key += fmt::format(" closed {} {}", closed->project, join_with(closed->passed, " "));
   for (const uint32_t group : user.groups) key += fmt::format(" {}", group);

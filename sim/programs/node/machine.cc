@@ -28,6 +28,7 @@
 #include "sim/programs/node/python_library.h"
 #include "sim/programs/node/stall_settings.h"
 #include "sim/programs/node/supervision.h"
+#include "sim/programs/plan/rules_of.h"
 #include "sim/programs/records/values.h"
 #include "sim/run/attempts.h"
 #include "sim/run/plan/nodes.h"
@@ -340,7 +341,7 @@ std::string Machine::filled(std::string_view text) const {
 void Machine::log(std::string_view line) {
   run_->show(name_, line);
   if (logged_bytes_ > kMaxLogBytes) return;
-  logged_bytes_ += has_first_rules() ? line.size() : std::max(line.size(), kMinLogLineBytes);
+  logged_bytes_ += rules().limits_output ? std::max(line.size(), kMinLogLineBytes) : line.size();
   env_.log(logged_bytes_ > kMaxLogBytes ? kEndOfLongLog : line);
 }
 
@@ -439,23 +440,21 @@ bool Machine::logs_output_of(const Job& job) const {
 void Machine::limit_output() {
   const uint64_t limit =
       std::max<uint64_t>(kMaxBytesWithoutWait, run_->options.limits.output_bytes);
-  if (printed_without_wait_ > limit && !has_first_rules()) {
+  if (printed_without_wait_ > limit && rules().limits_output) {
     throw ChildFailure(fmt::format("printed more than {} MiB without waiting", limit >> 20),
                        Cause::kFlood);
   }
   if (!pacer_.next_timer || *pacer_.next_timer > guest_->now()) printed_without_wait_ = 0;
 }
 
-bool Machine::has_first_rules() const {
-  return run_->options.supervision.rules() == maelstrom::wire::Supervision::FIRST;
-}
+const ProgramRules& Machine::rules() const { return rules_of(run_->options.supervision); }
 
 // Returns true if a job has changed its status.
 bool Machine::update_jobs() {
   if (after_slice) after_slice();
   for (const MountWatch::Finding& use : run_->mounts.take_findings())
     reach_with_detail(env_, use.probe, use.sentence);
-  if (network_ && !has_first_rules()) {
+  if (network_ && rules().reports_certificates) {
     for (const std::string& remark : run_->certificates.take_findings())
       reach_with_detail(env_, kInvalidCertificateProbe, remark);
   }

@@ -18,6 +18,7 @@
 #include <vector>
 
 #include "sim/child/node_programs.h"
+#include "sim/child/program_rules.h"
 #include "sim/guest/command.h"
 #include "sim/guest/guest.h"
 #include "sim/programs/disk/node_disk.h"
@@ -136,7 +137,7 @@ class Machine {
   void take_output(Job& job, guest::Channel& channel, std::string& unfinished);
   bool logs_output_of(const Job& job) const;
   void limit_output();
-  bool has_first_rules() const;
+  const ProgramRules& rules() const;
   bool update_jobs();
   guest::GuestOptions options_of_guest();
   std::vector<std::string> environment() const;

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "sim/core/join.h"
+#include "sim/programs/plan/rules_of.h"
 #include "sim/run/plan/phases.h"
 #include "sim/run/roles/program_roles.h"
 #include "sim/run/roles/setup_phase.h"
@@ -102,8 +103,9 @@ std::function<bool()> time_for_stalls(Scheduler& scheduler, const Setup& setup, 
 
 // By the default time of the first fault, a short program has done all its work.
 Duration begin_of_stalls(const maelstrom::wire::Supervision& settings, const run::Scenario& data) {
-  const bool has_first_rules = settings.rules() == maelstrom::wire::Supervision::FIRST;
-  return data.faults().has_begin_ms() && !has_first_rules ? faults_begin(data) : Duration::zero();
+  return data.faults().has_begin_ms() && rules_of(settings).stalls_begin_with_faults
+             ? faults_begin(data)
+             : Duration::zero();
 }
 
 }  // namespace seedbed::programs

@@ -10,6 +10,7 @@
 #include "sim/guest/strace/strace.h"
 #include "sim/programs/node/stall_settings.h"
 #include "sim/programs/node/world_port.h"
+#include "sim/programs/plan/rules_of.h"
 #include "sim/run/roles/program_roles.h"
 #include "sim/run/roles/start_date.h"
 
@@ -103,7 +104,7 @@ guest::GuestOptions guest_options(Env& env, const Supervision& settings, const S
   if (options.files->closed() == nullptr && options.files->own_root() == nullptr)
     options.files->close(closed_environment_of(settings, setup));
   options.min_sleep = std::chrono::microseconds(settings.min_sleep_us());
-  options.has_first_rules = settings.rules() == Supervision::FIRST;
+  options.rules = rules_of(settings);
   options.log = run.log();
   if (setup != nullptr) options.wall_time_at_start = start_of_wall_clock(*setup->scenario);
   options.finds_lock_cycles = settings.stall_percent() > 0;

@@ -6,6 +6,7 @@
 #include "sim/core/check.h"
 #include "sim/core/strings.h"
 #include "sim/programs/plan/options.pb.h"
+#include "sim/programs/plan/rules_of.h"
 #include "sim/run/plan/phases.h"
 
 namespace seedbed::programs {
@@ -43,7 +44,7 @@ ContainerPlan plan_of_container(const servers::wire::Container& container) {
 
 // A command and a test template have no final turns, and declared losses are no delays.
 Duration patience_of(const run::Scenario& data, const Options& options) {
-  if (options.supervision().rules() == maelstrom::wire::Supervision::FIRST || options.has_exec() ||
+  if (!rules_of(options.supervision()).looks_again || options.has_exec() ||
       !data.test_template().empty() || !options.lost_writes().empty())
     return {};
   return look_again_time(data);

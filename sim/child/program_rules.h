@@ -1,0 +1,64 @@
+// ProgramRules: the behaviours of the supervisor that have changed between releases. A recorded run
+// names its set in `options.supervision.rules`, and replays under that set forever.
+//
+//   if (kernel.options.rules.has_mincore) ...
+//
+// A change in how programs run gets a field here that is false in all released sets, and true in a
+// new one. sim/programs/plan/rules_of.h maps the stored names to the sets.
+#pragma once
+
+#include <cstdint>
+
+namespace seedbed {
+
+struct ProgramRules {
+  uint8_t number = 0;  // of the set, for the keys of caches
+
+  // --- Time and scheduling ---
+  bool charges_for_work = false;     // computing takes virtual time, and ends a thread's turn
+  bool favours_compilers = false;    // a runtime's compiler threads run first
+  bool has_socket_alarms = false;    // a thread that waits for sockets has a SocketAlarm
+  bool continues_transfers = false;  // waiting threads are tried again while bytes still move
+
+  // --- The machine ---
+  bool has_virtual_processor = false;  // for cpuid, xgetbv and the auxiliary vector
+  bool places_mappings = false;        // Seedbed chooses their addresses instead of Linux
+  bool has_urgent_data = false;        // of TCP
+  bool has_mincore = false;
+  bool hides_landlock = false;  // its absence is not reported as an unsupported call
+
+  // --- Stalls ---
+  bool stalls_begin_with_faults = false;  // at faults.begin_ms, if the scenario sets it
+  bool stalls_await_concurrency = false;  // none come while Go initialises its packages
+  bool stalls_java = false;
+  bool reads_script_frames = false;  // reports have the frames and limits of Java and Python
+
+  // --- Limits and checks ---
+  bool limits_output = false;  // short log lines have a least cost, and endless printing is a flood
+  bool reports_certificates = false;
+  bool looks_again = false;  // at a final state that may only be late
+};
+
+// Up to release 0.4.0.
+inline constexpr ProgramRules kFirstRules{.number = 1};
+
+// Since release 0.5.0.
+inline constexpr ProgramRules kSecondRules{.number = 2,
+                                           .charges_for_work = true,
+                                           .favours_compilers = true,
+                                           .has_socket_alarms = true,
+                                           .continues_transfers = true,
+                                           .has_virtual_processor = true,
+                                           .places_mappings = true,
+                                           .has_urgent_data = true,
+                                           .has_mincore = true,
+                                           .hides_landlock = true,
+                                           .stalls_begin_with_faults = true,
+                                           .stalls_await_concurrency = true,
+                                           .stalls_java = true,
+                                           .reads_script_frames = true,
+                                           .limits_output = true,
+                                           .reports_certificates = true,
+                                           .looks_again = true};
+
+}  // namespace seedbed
