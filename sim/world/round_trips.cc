@@ -4,7 +4,8 @@
 //   1. A fast route becomes slow only by two slow answers whose calls did not overlap. One pause of
 //      the peer, or one delayed message, therefore changes no timeout. Only a new route needs
 //      just one slow answer, if another route is slow already.
-//   2. One answer at most doubles the round trip of a slow route.
+//   2. One answer at most doubles the round trip of a slow route. So do all the answers that a
+//      clogged link releases at once, within the minimum timeout.
 #include "sim/world/round_trips.h"
 
 #include <algorithm>
@@ -60,7 +61,12 @@ void RoundTrips::measure(const Call& call, NodeTime now) {
   if (is_new) route.round_trip = std::min(elapsed, longest_round_trip());
 
   if (route.round_trip > Duration::zero()) {
-    route.round_trip = std::clamp(elapsed, route.round_trip * 7 / 8, route.round_trip * 2);
+    if (now >= route.burst_end) {
+      route.ceiling = route.round_trip * 2;
+      route.burst_end = now + call.least;
+    }
+    route.round_trip = std::clamp(std::min(elapsed, route.ceiling), route.round_trip * 7 / 8,
+                                  route.round_trip * 2);
     if (2 * route.round_trip <= call.least) route = {};
   } else if (elapsed <= call.least) {
     route.first_slow.reset();
@@ -71,6 +77,8 @@ void RoundTrips::measure(const Call& call, NodeTime now) {
     route.first_slow = SlowAnswer{.arrived = now, .elapsed = elapsed};
   } else if (call.sent >= route.first_slow->arrived) {
     route = {.round_trip = std::min({elapsed, route.first_slow->elapsed, longest_guess(call)})};
+    route.ceiling = route.round_trip;
+    route.burst_end = now + call.least;
     has_had_slow_route_ = true;
   }
 }

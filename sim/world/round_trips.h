@@ -54,6 +54,9 @@ class RoundTrips {
     Duration round_trip{};
     std::optional<SlowAnswer> first_slow;  // of a fast route, since its last fast answer
     NodeTime last_fast = NodeTime::min();  // when the latest call with a fast answer was sent
+    // The most that the round trip may become by the answers that arrive before `burst_end`.
+    Duration ceiling{};
+    NodeTime burst_end = NodeTime::min();
   };
 
   void measure(const Call& call, NodeTime now);

@@ -73,6 +73,15 @@ TEST_F(AdaptiveTimeouts, AtMostDoubleForOneStrayAnswer) {
   EXPECT_LE(timeout(), 1200ms);
 }
 
+TEST_F(AdaptiveTimeouts, AtMostDoubleForABurstOfLateAnswers) {
+  learn_slow_route();
+  const std::vector<uint64_t> held{stay_silent(), stay_silent(), stay_silent()};
+  const Duration before = timeout();
+  now += 5s;
+  for (const uint64_t number : held) round_trips.note_late_answer(number, now);
+  EXPECT_EQ(timeout(), 2 * before);
+}
+
 TEST_F(AdaptiveTimeouts, ReachSeveralSecondsOnlyInSteps) {
   for (int i = 0; i < 2; ++i) answer_after(3s);
   EXPECT_EQ(timeout(), 1s);
