@@ -5,7 +5,7 @@
 #   SEEDBED_SCENARIOS    names, paths or patterns such as scenarios/*.textproto (required)
 #   SEEDBED_TIME         how long to hunt [5m]
 #   SEEDBED_ARGUMENTS    further options of `seedbed hunt`
-#   SEEDBED_REGRESSIONS  the folder of kept reproducers [scenarios/regressions, if it has any]
+#   SEEDBED_REGRESSIONS  the folder of reproducers [seedbed_reproducers and scenarios/regressions]
 #   SEEDBED_GAPS         fail or warn, if the hunt did not reach every fault and probe [fail]
 #   SEEDBED_BUNDLES      true or false: pack each finding with the files that it reads [false]
 #   SEEDBED_STORES       the folder to keep between jobs [.seedbed-ci/stores]
@@ -65,11 +65,12 @@ run_with_reports() {
 }
 
 regress() {
-  local folder=${SEEDBED_REGRESSIONS:-scenarios/regressions}
-  if [[ ${SEEDBED_REGRESSIONS:-} || $(find "$folder/" -name '*.repro' 2>/dev/null) ]]; then
-    run_with_reports regress "$folder"
+  if [[ ${SEEDBED_REGRESSIONS:-} ]]; then
+    run_with_reports regress "$SEEDBED_REGRESSIONS"
+  elif [[ $(find seedbed_reproducers/ scenarios/regressions/ -name '*.repro' 2>/dev/null) ]]; then
+    run_with_reports regress
   else
-    echo "There are no reproducers in $folder to replay." | tee "$results/regress.txt"
+    echo "There are no reproducers in seedbed_reproducers to replay." | tee "$results/regress.txt"
   fi
 }
 

@@ -12,7 +12,7 @@ inputs:
     description: Further options of `seedbed hunt`. Quotes group words, and nothing is expanded.
     default: ""
   regressions:
-    description: The folder of kept reproducers. By default scenarios/regressions, if it has any.
+    description: The folder of reproducers. By default seedbed_reproducers, scenarios/regressions.
     default: ""
   gaps:
     description: Whether to `fail` or to `warn` if the hunt did not reach every fault and probe.

@@ -188,7 +188,7 @@ HostOptions host_options(const Setup& setup, const Directory& directory) {
           .unordered = kind.unordered,
           .bare_envelope = options.bare_envelope(),
           .supervision = options.supervision(),
-          .run_state = setup.views->get<guest::RunState>(),
+          .run_state = programs::run_state_of(setup),
           .setup = &setup};
 }
 

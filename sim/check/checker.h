@@ -56,6 +56,11 @@ struct Diagnosis {
   std::string role = {};    // of the program
   std::string place = {};   // in its source: "bank.py:27"
   std::string output = {};  // its own words: its last lines, or the details of its assertion
+  // Of a program that has ended. These have no address, time, count or line number.
+  std::string process_end = {};  // "status 1", "signal 11"
+  std::string test = {};         // the first that its test runner reports as failed
+  std::string exception = {};    // its type: "KeyError", "panic"
+  std::string site = {};         // of the exception or assertion: "bank.py, pay: assert sum == 0"
 
   bool operator==(const Diagnosis&) const = default;
 };

@@ -11,6 +11,7 @@
 #include <system_error>
 #include <utility>
 
+#include "sim/child/host/program_inputs.h"
 #include "sim/child/host_limits.h"
 #include "sim/child/memory_limit.h"
 #include "sim/child/node_programs.h"
@@ -35,8 +36,12 @@ constexpr size_t kStreamingBytes = 32 << 10;
 constexpr size_t kErrorsKept = 16 << 10;
 constexpr size_t kMostKept = 32;
 
+// Those that were started with other files or variables are ended.
 std::vector<std::unique_ptr<Child>>& kept_children() {
   static std::vector<std::unique_ptr<Child>> children;
+  static uint64_t host_key = 0;
+  const uint64_t present = ProgramScope::inputs().host_key;
+  if (std::exchange(host_key, present) != present) children.clear();
   return children;
 }
 

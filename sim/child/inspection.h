@@ -2,7 +2,7 @@
 // is the recorded one up to that moment. It then goes on only for the command, and ends with it.
 //
 //   Inspection inspection{.node = NodeId{1}, .event = EventIndex{412}, .line = "ls /data"};
-//   Inspection::active = &inspection;
+//   own_inputs(reproducer.scenario).inspection = &inspection;
 //   replay(runner, reproducer);
 #pragma once
 
@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "sim/child/host/program_inputs.h"
 #include "sim/core/ids.h"
 #include "sim/core/time.h"
 
@@ -20,7 +21,10 @@ struct Inspection {
   static constexpr std::chrono::minutes kTimeLimit{2};  // virtual
 
   // True from the moment on. Neither a failure nor the end of the scenario then ends the run.
-  static bool holds_run() { return active != nullptr && active->due_at.has_value(); }
+  static bool holds_run() {
+    const Inspection* const own = ProgramScope::inputs().inspection;
+    return own != nullptr && own->due_at.has_value();
+  }
 
   NodeId node{};
   std::optional<EventIndex> event = {};  // the moment is right after it, or else at `time`
@@ -33,8 +37,6 @@ struct Inspection {
   std::vector<std::pair<int, std::string>> output = {};  // in order, with the descriptors
   std::optional<int> status = {};                        // as wait(2) reports it
   std::string obstacle = {};                             // a verb phrase, if it has none
-
-  static inline Inspection* active = nullptr;  // NOLINT(readability-identifier-naming)
 };
 
 }  // namespace seedbed

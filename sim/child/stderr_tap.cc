@@ -2,30 +2,20 @@
 
 #include <utility>
 
-#include "sim/core/check.h"
+#include "sim/child/host/program_inputs.h"
 
 namespace seedbed {
 namespace {
 
 constexpr size_t kMaxTappedBytes = 20'000'000;
 
-// Hosts are made deep inside a run, which has one thread.
-constinit StderrTap* current_stderr_tap = nullptr;
-
 size_t tapped_size(const StderrChunk& chunk) { return sizeof(chunk) + chunk.text.size(); }
 
 }  // namespace
 
-StderrTap::StderrTap(std::deque<StderrChunk>& chunks) : chunks_(chunks) {
-  CHECK(current_stderr_tap == nullptr);
-  current_stderr_tap = this;
-}
-
-StderrTap::~StderrTap() { current_stderr_tap = nullptr; }
-
 void StderrTap::offer(StderrChunk chunk) {
-  if (current_stderr_tap == nullptr) return;
-  StderrTap& tap = *current_stderr_tap;
+  if (ProgramScope::inputs().stderr_tap == nullptr) return;
+  StderrTap& tap = *ProgramScope::inputs().stderr_tap;
   const bool is_new_run = !tap.chunks_.empty() && chunk.event < tap.chunks_.back().event;
   if (is_new_run) {
     tap.chunks_.clear();

@@ -1,8 +1,8 @@
 // StderrTap: collects the stderr of programs whose output does not enter the trace, for a page. It
 // has no effect on the run.
 //
-//   std::deque<StderrChunk> chunks;
-//   const StderrTap tap(chunks);
+//   StderrTap tap;
+//   own_inputs(scenario).stderr_tap = &tap;
 //   runner.run(scenario, seed);
 #pragma once
 
@@ -22,20 +22,16 @@ struct StderrChunk {
   std::string text;  // may have several lines
 };
 
-// At most one exists at a time. It keeps the latest 20 MB of the last run.
+// Keeps the latest 20 MB of the last run.
 class StderrTap {
  public:
-  // `chunks` must be empty, and outlive the tap.
-  explicit StderrTap(std::deque<StderrChunk>& chunks);
-  ~StderrTap();
-  StderrTap(const StderrTap&) = delete;
-  StderrTap& operator=(const StderrTap&) = delete;
-
-  // Hosts of programs call this. Without a tap it does nothing.
+  // Hosts of programs call this. It does nothing if the run has no tap.
   static void offer(StderrChunk chunk);
 
+  const std::deque<StderrChunk>& chunks() const { return chunks_; }
+
  private:
-  std::deque<StderrChunk>& chunks_;
+  std::deque<StderrChunk> chunks_;
   size_t bytes_ = 0;
 };
 

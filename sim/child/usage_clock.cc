@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "sim/child/child.h"
+#include "sim/child/host/program_inputs.h"
 #include "sim/child/real_deadline.h"
 #include "sim/core/time.h"
 
@@ -51,7 +52,9 @@ void UsageClock::add(const Usage& usage) {
 
 // The message is a part of the trace, so it has no measured figure.
 void check_real_time(const UsageClock& clock, std::chrono::milliseconds limit) {
-  if (RealDeadline::strike()) throw ChildStarved("was abandoned at the time limit of the command");
+  if (RealDeadline* const deadline = ProgramScope::inputs().deadline;
+      deadline != nullptr && deadline->strike())
+    throw ChildStarved("was abandoned at the time limit of the command");
   if (clock.real() <= limit) return;
   throw ChildStarved(fmt::format(
       "got too little processor time in {} ms of real time (the machine is too busy; raise {})",

@@ -17,7 +17,8 @@ struct Reading {
   Budget budget;
   Warnings warnings;
   std::set<std::string> unset_variables;  // that have a warning
-  SecretReplacements secrets;
+  SecretReplacements secrets{Variables()};
+  bool lacks_env_file = false;
 };
 
 // The variables that a text can use. The first that has a name counts. All must outlive

@@ -130,8 +130,14 @@ class ServiceReader {
     for (const Tree& file : keys["env_file"].children()) {
       file.require_keys("path required format");
       const std::filesystem::path path = file["path"].text();
-      if (std::error_code ignored; !file["required"].boolean(true) && !exists(path, ignored))
+      std::error_code ignored;
+      const bool is_absent = !exists(path, ignored);
+      if (is_absent && !file["required"].boolean(true)) continue;
+      if (is_absent && reading_.secrets.has_stored()) {
+        reading_.secrets.add_stored(variables);
+        reading_.lacks_env_file = true;
         continue;
+      }
       const std::string text = read_text_file(path, file.place, reading_.budget);
       read_env_file(
           {.text = text, .name = shown_path(path), .is_raw = file["format"].text() == "raw"},
@@ -252,6 +258,8 @@ Project read_once(const std::vector<std::filesystem::path>& files, Variables env
   project.name = merged.variables["COMPOSE_PROJECT_NAME"];
   project.folder = merged.folder;
   project.keys = std::move(merged.tree);
+  project.made_up_secrets = reading.secrets.made_up();
+  project.lacks_env_file = reading.lacks_env_file;
   project.warnings = std::move(reading.warnings);
   return project;
 }
@@ -265,16 +273,14 @@ Project read_project(const std::vector<std::filesystem::path>& files,
 }
 
 Project read_project_for_run(const std::vector<std::filesystem::path>& files,
-                             const Variables& environment) {
-  Reading first;
+                             const Variables& environment, const Variables& stored) {
+  Reading first{.secrets = SecretReplacements(stored)};
   Project project = read_once(files, environment, first);
   const Tree& lists = project.keys["x-seedbed"]["secrets"];
   lists.require_keys("keep add");
   if (!first.secrets.choose(lists["keep"].texts(), lists["add"].texts())) return project;
   Reading second{.secrets = std::move(first.secrets)};
-  project = read_once(files, environment, second);
-  project.made_up_secrets = second.secrets.made_up();
-  return project;
+  return read_once(files, environment, second);
 }
 
 }  // namespace seedbed::compose_file

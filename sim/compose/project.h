@@ -58,7 +58,8 @@ struct Project {
   std::vector<Service> services;  // of the active profiles, in the order of the files
   Tree keys;                      // of the top level
   Warnings warnings;
-  Variables made_up_secrets;  // see read_project_for_run()
+  Variables made_up_secrets;    // see read_project_for_run()
+  bool lacks_env_file = false;  // likewise
 };
 
 // True if the name ends in .yaml or .yml.
@@ -68,8 +69,9 @@ inline bool is_compose_file(const std::filesystem::path& path) {
 
 // `files` is as for merge_files(). Throws ConfigError.
 Project read_project(const std::vector<std::filesystem::path>& files, const Variables& environment);
-// The same, but with made-up values in place of secrets (secret_replacements.h).
+// The same, but with made-up values in place of secrets (secret_replacements.h). The values that
+// were `stored` with a reproducer stand in for unset variables, and for an env file that is absent.
 Project read_project_for_run(const std::vector<std::filesystem::path>& files,
-                             const Variables& environment);
+                             const Variables& environment, const Variables& stored = {});
 
 }  // namespace seedbed::compose_file

@@ -209,6 +209,7 @@ MergedFiles merge_files(const Paths& files, const Variables& environment, Readin
   const fs::path beside = all.front().parent_path();
   MergedFiles merged;
   merged.variables = with_env_files(environment, {}, beside, start, reading);
+  reading.secrets.add_stored(merged.variables);
   if (all.size() == 1) {
     all = with_companions(all.front(), {&merged.variables},
                           environment.contains("COMPOSE_FILE") ? fs::current_path() : beside);

@@ -108,4 +108,18 @@ std::string SecretReplacements::replaced(const std::string& name, const std::str
   return text;
 }
 
+void SecretReplacements::add_stored(Variables& variables) {
+  for (const auto& [name, value] : stored_) {
+    if (variables.try_emplace(name, value).second) taken_from_stored_.insert(name);
+  }
+}
+
+Variables SecretReplacements::made_up() const {
+  Variables all = made_up_;
+  for (const std::string& name : taken_from_stored_) {
+    if (used_.contains(name)) all.try_emplace(name, stored_.at(name));
+  }
+  return all;
+}
+
 }  // namespace seedbed::compose_file

@@ -7,7 +7,9 @@
 #include <utility>
 
 #include "sim/core/arena/arena.h"
+#include "sim/explore/replay/failure_identity.h"
 #include "sim/run/plan/subject.h"
+#include "sim/run/roles/scenario_inputs.h"
 #include "sim/run/roles/setup_phase.h"
 #include "sim/run/simulation.h"
 
@@ -104,9 +106,9 @@ Scenario without_doses(const Scenario& scenario, uint64_t seed) {
 
 CrashPoints find_crash_points(Runner& runner, const Scenario& calm, uint64_t seed) {
   DiskOperationWatch watch;
-  watch.callers.emplace();
-  CrashPoints found{.calm = runner.run(calm, seed, {.watchers = {&watch}})};
-  watch.callers.reset();
+  Scenario watched = calm;
+  own_inputs(watched).disk_callers = &watch.callers.emplace();
+  CrashPoints found{.calm = runner.run(watched, seed, {.watchers = {&watch}})};
   const Setup setup = make_setup(calm);
   for (const NodeId node : setup.servers) {
     const auto& [paths, times, callers, last_complete] = watch.nodes[node];
@@ -150,11 +152,13 @@ RunResult CrashRuns::run(const CrashPoint& point) {
         brancher_.run(trunk_, {fresh_branch(trunk_->scenario, kStart, trunk_->seed), unchanged},
                       {.expects_siblings = true, .more_faults = crash});
     if (obstacle_.empty()) obstacle_ = brancher_.statistics().obstacle;
-    if (endings_.contains({result.verdict, result.reason_check})) return result;
+    if (endings_.contains(
+            {result.verdict, to_string(identity_of(result.reason_check, result.diagnosis))}))
+      return result;
   }
   RunResult result =
       runner_.run(trunk_->scenario, trunk_->seed, {.log_choices = true, .more_faults = crash});
-  endings_.emplace(result.verdict, result.reason_check);
+  endings_.emplace(result.verdict, to_string(identity_of(result.reason_check, result.diagnosis)));
   return result;
 }
 

@@ -60,12 +60,12 @@ RunResult record_run(Runner& runner, const Scenario& scenario, uint64_t seed,
   UntilTheEnd until_the_end(recorder);
   options.watchers.push_back(&until_the_end);
   RunResult result = runner.run(scenario, seed, options);
-  const ProgramOutput output = output_of_last_run(scenario, result);
+  const ProgramOutput output = output_of_run(scenario, result);
   trace::OutputDigest digest;
   if (output != nullptr) digest = digest_of(*output, result, /*max_checksums=*/SIZE_MAX);
   std::optional<trace::Manifest> manifest;
   if (provenance.has_manifest && subject_of(scenario).is_users_code)
-    manifest = manifest_of_last_run(scenario);
+    manifest = manifest_of_run(scenario, result);
   recorder.finish(to_string(result.verdict), {.light = result.trace_hash,
                                               .output = output != nullptr ? &digest : nullptr,
                                               .manifest = manifest ? &*manifest : nullptr});

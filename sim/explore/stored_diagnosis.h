@@ -13,10 +13,15 @@ inline void store(const Diagnosis& diagnosis, explore::StoredDiagnosis* stored) 
   stored->set_role(diagnosis.role);
   stored->set_place(diagnosis.place);
   stored->set_output(diagnosis.output);
+  stored->set_process_end(diagnosis.process_end);
+  stored->set_test(diagnosis.test);
+  stored->set_exception(diagnosis.exception);
+  stored->set_site(diagnosis.site);
 }
 
 inline Diagnosis from_wire(const explore::StoredDiagnosis& stored) {
-  return {cause_named(stored.cause()), stored.role(), stored.place(), stored.output()};
+  return {cause_named(stored.cause()), stored.role(), stored.place(),     stored.output(),
+          stored.process_end(),        stored.test(), stored.exception(), stored.site()};
 }
 
 }  // namespace seedbed

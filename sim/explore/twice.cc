@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/child/host/program_inputs.h"
 #include "sim/core/hash.h"
 #include "sim/core/random.h"
 #include "sim/explore/record.h"
@@ -49,15 +50,22 @@ std::string difference_in_events(Runner& runner, const Scenario& scenario, const
 
 }  // namespace
 
-SecondRun compare_with_second_run(Runner& runner, const Scenario& scenario,
-                                  const RunResult& before) {
+SecondRun compare_with_second_run(Runner& runner, const Scenario& scenario, const RunResult& before,
+                                  const std::optional<std::string>& revision) {
   if (was_starved(before)) return {};
-  const guest::CallLog calls_before = guest::take_last_log();
-  const ProgramOutput output_before = output_of_last_run(scenario, before);
-  const RunResult again = runner.run(scenario, before.seed, in_memory(kOtherMemory));
-  const auto calls = [&] { return guest::first_difference(calls_before, guest::take_last_log()); };
+  const ProgramOutput output_before = output_of_run(scenario, before);
+  RunOptions options = in_memory(kOtherMemory);
+  options.log_choices = revision.has_value();
+  const RunResult again = runner.run(scenario, before.seed, options);
+  const auto calls = [&]() -> std::string {
+    if (before.programs == nullptr || again.programs == nullptr) return "";
+    const ProgramScope scope(scenario.inputs);
+    return guest::first_difference(before.programs->log, again.programs->log);
+  };
   if (again.trace_hash == before.trace_hash) {
-    const ByteComparison bytes = compare_bytes(output_before, output_of_last_run(scenario, again));
+    const ByteComparison bytes = compare_bytes(output_before, output_of_run(scenario, again));
+    if (!bytes.fails() && revision)
+      return {"", bytes, recording_of(runner, scenario, again, *revision)};
     if (!bytes.fails()) return {"", bytes};
     return {fmt::format("two runs have the same events, but {}\n{}", bytes.difference, calls()),
             bytes};
@@ -69,10 +77,7 @@ SecondRun compare_with_second_run(Runner& runner, const Scenario& scenario,
 
 std::string difference_when_run_again(Runner& runner, const Scenario& scenario,
                                       const RunResult& before) {
-  const SecondRun second = compare_with_second_run(runner, scenario, before);
-  if (!second.bytes.fails()) return second.difference;
-  // The caller may have made other runs since `before`, whose bytes were then compared instead.
-  return compare_with_second_run(runner, scenario, runner.run(scenario, before.seed)).difference;
+  return compare_with_second_run(runner, scenario, before).difference;
 }
 
 bool is_run_twice(uint64_t seed, uint32_t permille) {

@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "sim/child/host/host_view.h"
 #include "sim/guest/call_log.h"
 #include "sim/guest/file_tree.h"
 
@@ -13,42 +14,41 @@ namespace {
 
 constexpr size_t kMaxKeptGuests = 32;
 
-std::vector<std::unique_ptr<Guest>>& kept_guests() {
-  static std::vector<std::unique_ptr<Guest>> guests;
-  return guests;
-}
+struct KnownPrograms {
+  uint64_t host_key = 0;
+  std::vector<std::unique_ptr<Guest>> guests = {};
+  std::vector<ChildCommand> exempt_commands = {};
+  std::map<std::pair<std::string, std::string>, std::set<std::string>> inputs = {};
+};
 
-std::vector<ChildCommand>& exempt_commands() {
-  static std::vector<ChildCommand> commands;
-  return commands;
-}
-
-std::map<std::pair<std::string, std::string>, std::set<std::string>>& kept_inputs() {
-  static std::map<std::pair<std::string, std::string>, std::set<std::string>> inputs;
-  return inputs;
+// What was learnt with other files or variables is forgotten.
+KnownPrograms& known_programs() {
+  static KnownPrograms known;
+  if (const uint64_t key = ProgramScope::inputs().host_key; key != known.host_key) known = {key};
+  return known;
 }
 
 }  // namespace
 
 void keep_inputs_of(const ChildCommand& command, const CallLog& log) {
-  kept_inputs().try_emplace({command.line, command.directory}, log.inputs());
+  known_programs().inputs.try_emplace({command.line, command.directory}, log.inputs());
 }
 
 void add_kept_inputs(const ChildCommand& command, CallLog& log) {
-  const auto kept = kept_inputs().find({command.line, command.directory});
-  if (kept == kept_inputs().end()) return;
+  const auto kept = known_programs().inputs.find({command.line, command.directory});
+  if (kept == known_programs().inputs.end()) return;
   for (const std::string& path : kept->second) log.note_input(path);
 }
 
 void keep_for_reuse(std::unique_ptr<Guest> guest) {
-  auto& kept = kept_guests();
+  auto& kept = known_programs().guests;
   if (kept.size() == kMaxKeptGuests) kept.erase(kept.begin());
   kept.push_back(std::move(guest));
   release_supervisor();
 }
 
 std::unique_ptr<Guest> start_or_reuse(GuestOptions options, Port& port) {
-  auto& kept = kept_guests();
+  auto& kept = known_programs().guests;
   std::erase_if(kept, [](const auto& guest) { return !guest->is_ours(); });
   const auto same = std::find_if(kept.begin(), kept.end(), [&](const auto& guest) {
     return guest->options().command == options.command &&
@@ -62,10 +62,12 @@ std::unique_ptr<Guest> start_or_reuse(GuestOptions options, Port& port) {
   return guest;
 }
 
-void note_as_exempt(const ChildCommand& command) { exempt_commands().push_back(command); }
+void note_as_exempt(const ChildCommand& command) {
+  known_programs().exempt_commands.push_back(command);
+}
 
 bool is_known_as_exempt(const ChildCommand& command) {
-  const auto& commands = exempt_commands();
+  const auto& commands = known_programs().exempt_commands;
   return std::find(commands.begin(), commands.end(), command) != commands.end();
 }
 

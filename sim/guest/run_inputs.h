@@ -17,9 +17,6 @@ struct RunInputs {
   std::map<std::string, std::string> images;  // their digests, by role
 };
 
-// Of the run that ended last in this process.
-const RunInputs& last_inputs();
-
 struct MachineFacts {
   std::string processor;  // its vendor, family and model, and a digest of its features
   std::string kernel;     // its release

@@ -8,52 +8,32 @@
 #include <utility>
 
 #include "sim/child/child.h"
+#include "sim/child/host/program_inputs.h"
 #include "sim/core/guard.h"
 #include "sim/guest/code/places.h"
 #include "sim/guest/environment.h"
 #include "sim/guest/file_tree.h"
 #include "sim/guest/guest.h"
-#include "sim/guest/strace/strace.h"
 #include "sim/guest/trace/arch.h"
 #include "sim/guest/trace/launch.h"
 
 namespace seedbed::guest {
-namespace {
-
-// Runs only write to these, so no run depends on them.
-struct Observers {
-  CallLog last_log;
-  RunInputs last_inputs;
-  std::shared_ptr<OutputLog> last_output;
-  std::string written_file;
-  KeepFiles* keep_files = nullptr;
-};
-
-Observers& observers() {
-  static Observers state;
-  return state;
-}
-
-}  // namespace
 
 RunState::~RunState() {
   if (is_abandoned_) return;
   const ChildDoor door;
-  Strace::stop();
-  observers().last_output = std::make_shared<OutputLog>(std::move(log_->output()));
-  observers().last_inputs = log_->all_inputs();
-  observers().last_log = std::exchange(*log_, {});
+  results_->log = std::exchange(*log_, {});
   for (const auto& [node, files] : files_) {
     if (written_file_.empty()) written_file_ = files->any_private_file();
   }
-  observers().written_file = written_file_;
-  KeepFiles* const keep = std::exchange(observers().keep_files, nullptr);
+  results_->written_file = written_file_;
+  KeepFiles* const keep = ProgramScope::inputs().keep_files;
   if (keep == nullptr) return;
   try {
     for (const auto& [node, files] : files_)
-      files->copy_to(keep->folder_ + "/" + node, files->shown(directory_));
+      files->copy_to(keep->folder + "/" + node, files->shown(directory_));
   } catch (const std::runtime_error& error) {
-    keep->error_ = error.what();
+    keep->error = error.what();
   }
 }
 
@@ -83,10 +63,6 @@ void RunState::discard_files(const std::string& node) {
   if (discarded && written_file_.empty()) written_file_ = discarded.mapped()->any_private_file();
 }
 
-const std::string& file_written_in_last_run() { return observers().written_file; }
-
-const RunInputs& last_inputs() { return observers().last_inputs; }
-
 MachineFacts facts_of_machine() {
   utsname system{};
   uname(&system);
@@ -98,20 +74,12 @@ MachineFacts facts_of_machine() {
 
 bool may_use_rdrand(const std::string& file) { return may_use_random_instruction(file); }
 
-CallLog take_last_log() { return std::exchange(observers().last_log, {}); }
-
-std::shared_ptr<const OutputLog> last_output() {
-  const std::shared_ptr<OutputLog>& output = observers().last_output;
-  if (output == nullptr || !output->has_programs()) return nullptr;
+std::shared_ptr<const OutputLog> output_in(const std::shared_ptr<ProgramResults>& results) {
+  if (results == nullptr || !results->log.output().has_programs()) return nullptr;
   const ChildDoor door;
-  output->add_mapped_files();  // only now, because most runs are never compared
-  return output;
+  OutputLog& output = results->log.output();
+  output.add_mapped_files();  // only now, because most runs are never compared
+  return {results, &output};
 }
-
-KeepFiles::KeepFiles(std::string folder) : folder_(std::move(folder)) {
-  observers().keep_files = this;
-}
-
-KeepFiles::~KeepFiles() { observers().keep_files = nullptr; }
 
 }  // namespace seedbed::guest

@@ -11,6 +11,16 @@
 #include "sim/guest/call_log.h"
 #include "sim/guest/files/lock_table.h"
 
+namespace seedbed {
+
+// RunResult::programs. It is complete when the run's nodes have been destroyed.
+struct ProgramResults {
+  guest::CallLog log;
+  std::string written_file;  // the path of some file that a node wrote; empty if none did
+};
+
+}  // namespace seedbed
+
 namespace seedbed::guest {
 
 class FileTree;
@@ -18,7 +28,7 @@ class FileTree;
 class RunState {
  public:
   RunState() = default;
-  // Hands the log to take_last_log() and last_output(), and the files to a KeepFiles.
+  // Completes results(), and hands the files to the run's KeepFiles.
   ~RunState();
   RunState(const RunState&) = delete;
   RunState& operator=(const RunState&) = delete;
@@ -32,6 +42,7 @@ class RunState {
   // The run will be repeated, so the destructor hands nothing over.
   void abandon() { is_abandoned_ = true; }
   const std::shared_ptr<CallLog>& log() const { return log_; }
+  const std::shared_ptr<ProgramResults>& results() const { return results_; }
 
  private:
   std::map<std::string, std::shared_ptr<FileTree>> files_;
@@ -40,32 +51,16 @@ class RunState {
   std::string directory_;     // in which the programs start
   bool is_abandoned_ = false;
   std::shared_ptr<CallLog> log_ = std::make_shared<CallLog>();
+  std::shared_ptr<ProgramResults> results_ = std::make_shared<ProgramResults>();
 };
 
-// The log of the run that ended last in this process, once. Empty if it supervised no program.
-CallLog take_last_log();
-// What the programs of that run put out. Null if it had none.
-std::shared_ptr<const OutputLog> last_output();
-// The path of some file that a node wrote in that run; empty if none did.
-const std::string& file_written_in_last_run();
+// What the programs of a run put out. Null if it had none.
+std::shared_ptr<const OutputLog> output_in(const std::shared_ptr<ProgramResults>& results);
 
-// The first run that ends while one exists copies the private files of each node into
-// `folder`/NODE.
-class KeepFiles {
- public:
-  explicit KeepFiles(std::string folder);
-  ~KeepFiles();
-  KeepFiles(const KeepFiles&) = delete;
-  KeepFiles& operator=(const KeepFiles&) = delete;
-
-  // Why a copy has failed; empty if none has.
-  const std::string& error() const { return error_; }
-
- private:
-  friend class RunState;
-
-  std::string folder_;
-  std::string error_;
+// A run that has one among its inputs copies the private files of each node into `folder`/NODE.
+struct KeepFiles {
+  std::string folder;
+  std::string error = {};  // why a copy has failed; empty if none has
 };
 
 }  // namespace seedbed::guest

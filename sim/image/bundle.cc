@@ -79,8 +79,8 @@ class IndexReader {
  public:
   explicit IndexReader(const std::vector<LayerEntry>& layer) : layer_(layer) {}
 
-  std::shared_ptr<PackedHost> read_host(const wire::Index& index) {
-    auto host = std::make_shared<PackedHost>();
+  std::shared_ptr<Bundle> read_host(const wire::Index& index) {
+    auto host = std::make_shared<Bundle>();
     host->files["/"] = {};
     for (const wire::File& file : index.file()) {
       if (!add_file(file, host->files)) host->absent.insert(file.path());
@@ -209,10 +209,15 @@ void store_program(const PlannedProgram& one, const std::filesystem::path& folde
 
 void add_programs(const wire::Index& index, const std::string& digest, PackedHost& host) {
   const std::vector<PlannedProgram> planned = plan_programs(index, host);
-  host.program_folder =
-      cached_folder("programs-" + digits_of(digest), [&](const std::filesystem::path& folder) {
-        for (const PlannedProgram& one : planned) store_program(one, folder);
-      });
+  const auto fill = [&](const std::filesystem::path& folder) {
+    for (const PlannedProgram& one : planned) store_program(one, folder);
+  };
+  const auto is_intact = [&](const std::filesystem::path& folder) {
+    return std::ranges::all_of(planned, [&](const PlannedProgram& one) {
+      return is_as_cached(folder / one.program.name, std::filesystem::file_size(one.content));
+    });
+  };
+  host.program_folder = cached_folder("programs-" + digits_of(digest), fill, is_intact);
   for (const PlannedProgram& one : planned) {
     PackedProgram& program = host.programs[one.content] = one.program;
     if (!one.loader_name.empty()) program.copy = guest::path_in(host.program_folder, program.name);
@@ -221,25 +226,21 @@ void add_programs(const wire::Index& index, const std::string& digest, PackedHos
 
 }  // namespace
 
-Bundle open_bundle(const std::string& path) try {
+std::shared_ptr<Bundle> open_bundle(const std::string& path) try {
   const std::string digest = verified_layer_of(path);
   Allowance allowance;
   const std::vector<LayerEntry> layer = entries_of_layer(
       digest, [&] { return open_member(path, kBundleLayer); }, allowance);
   const wire::Index index = index_in(layer);
   IndexReader reader(layer);
-  Bundle bundle{.reproducer = index.reproducer(), .host = reader.read_host(index)};
+  std::shared_ptr<Bundle> bundle = reader.read_host(index);
+  bundle->reproducer = index.reproducer();
   for (const wire::Image& image : index.image())
-    bundle.images[{image.name(), image.start()}] = reader.read_image(image);
-  add_programs(index, digest, *bundle.host);
+    bundle->images[{image.name(), image.start()}] = reader.read_image(image);
+  add_programs(index, digest, *bundle);
   return bundle;
 } catch (const ConfigError& error) {
   throw ConfigError(fmt::format("the bundle {}: {}", path, error.what()));
-}
-
-void use_bundle(const Bundle& bundle) {
-  replace_host_view(bundle.host);
-  use_packed_images(bundle.images);
 }
 
 }  // namespace seedbed::container

@@ -4,8 +4,7 @@
 // the second, which is a layer (layer.h): an index (bundle.proto), and then the files' contents. So
 // the limits of images hold, and no path of a bundle becomes a path of the host.
 //
-//   const Bundle bundle = open_bundle("lost-update.bundle");
-//   use_bundle(bundle);
+//   use_host(open_bundle("lost-update.bundle"), own_inputs(scenario));
 #pragma once
 
 #include <functional>
@@ -24,17 +23,13 @@ namespace seedbed::container {
 inline constexpr std::string_view kBundleFormat = "1";
 inline constexpr const char* kBundleLayer = "layer.tar.zst";
 
-struct Bundle {
+struct Bundle final : guest::PackedHost {
   std::string reproducer;  // its text
-  std::shared_ptr<guest::PackedHost> host;
   PackedImages images;
 };
 
 // Blocks while it unpacks what the cache lacks. Throws ConfigError for a damaged or oversized file.
-Bundle open_bundle(const std::string& path);
-
-// From now on, programs get the bundle's files, variables and images.
-void use_bundle(const Bundle& bundle);
+std::shared_ptr<Bundle> open_bundle(const std::string& path);
 
 // Blocks. Gives the bytes of the file to `write`. Throws ConfigError.
 void write_bundle(const std::string& reproducer, const Census& census,

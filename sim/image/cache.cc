@@ -50,9 +50,14 @@ UnfinishedFolder::~UnfinishedFolder() {
   fs::remove_all(path_, ignored);
 }
 
-fs::path cached_folder(const std::string& name, const std::function<void(const fs::path&)>& fill) {
+fs::path cached_folder(const std::string& name, const std::function<void(const fs::path&)>& fill,
+                       const std::function<bool(const fs::path&)>& is_intact) {
   const fs::path cache = image_cache();
   std::error_code error;
+  if (is_intact && is_directory(cache / name, error) && !is_intact(cache / name)) {
+    const UnfinishedFolder discarded;
+    fs::rename(cache / name, discarded.path(), error);  // fails if another process was faster
+  }
   if (!is_directory(cache / name, error)) {
     const UnfinishedFolder folder;
     fill(folder.path());
@@ -62,6 +67,11 @@ fs::path cached_folder(const std::string& name, const std::function<void(const f
   fs::path folder = canonical(cache / name, error);
   if (error) throw ConfigError(fmt::format("{}: {}", (cache / name).string(), error.message()));
   return folder;
+}
+
+bool is_as_cached(const fs::path& file, uintmax_t size) {
+  std::error_code ignored;
+  return file_size(file, ignored) == size;
 }
 
 }  // namespace seedbed::container

@@ -1,7 +1,7 @@
 // Census: the files of this machine that a bundle must hold, for the uses that runs have made.
 //
 //   HostUses uses;
-//   host_view().uses = &uses;
+//   view->uses = &uses;
 //   replay(runner, reproducer);
 //   const Census census = take_census(uses, {});
 #pragma once

@@ -7,6 +7,7 @@
 #include "sim/child/host/host_view.h"
 #include "sim/core/check.h"
 #include "sim/core/host/shortage.h"
+#include "sim/image/bundle.h"
 #include "sim/image/fetch.h"
 #include "sim/image/manifest.h"
 #include "sim/image/overlay.h"
@@ -48,19 +49,12 @@ std::filesystem::path path_of_image(const ImageName& wanted) {
   return built[recipe];
 }
 
-PackedImages& packed_images() {
-  static PackedImages images;
-  return images;
-}
-
 }  // namespace
 
-void use_packed_images(PackedImages images) { packed_images() = std::move(images); }
-
 std::shared_ptr<const Image> load_image(const ImageName& wanted) {
-  if (host_view().is_packed()) {
-    const auto packed = packed_images().find({wanted.name, wanted.directory});
-    if (packed != packed_images().end()) return packed->second;
+  if (const auto* const bundle = dynamic_cast<const Bundle*>(&host_view())) {
+    const auto packed = bundle->images.find({wanted.name, wanted.directory});
+    if (packed != bundle->images.end()) return packed->second;
     throw ConfigError(fmt::format("the bundle lacks the image {}", wanted.name));
   }
   static std::map<std::string, std::shared_ptr<const Image>> loaded;

@@ -33,11 +33,10 @@ struct Image {
 
 // The images of a bundle, by the name and the directory of their ImageName.
 using PackedImages = std::map<std::pair<std::string, std::string>, std::shared_ptr<const Image>>;
-// While host_view() is a bundle, load_image() has only these.
-void use_packed_images(PackedImages images);
 
 // Blocks in real time while it builds, fetches and unpacks what the cache lacks. A process reads
 // each image once. Throws ConfigError. Within a run, the caller must hold a ChildDoor.
+// While host_view() is a bundle, only its images exist.
 std::shared_ptr<const Image> load_image(const ImageName& wanted);
 
 }  // namespace seedbed::container

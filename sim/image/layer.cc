@@ -78,6 +78,32 @@ void unpack(Stream blob, const std::string& digest, const fs::path& folder,
     throw ConfigError("its content has the digest " + actual);
 }
 
+// Calls `take` with each entry of an unpacked layer, and its size.
+void read_layer_index(const fs::path& folder,
+                      const std::function<void(const LayerEntry&, uint64_t)>& take) {
+  std::ifstream index(folder / "index", std::ios::binary);
+  if (!index) require_room_for_cache(errno);
+  LayerEntry entry;
+  guest::PackedFile& file = entry.file;
+  for (uint64_t size = 0, number = 0;
+       index >> file.mode >> *file.user >> *file.group >> file.modified >> size; ++number) {
+    std::getline(std::getline(index.ignore(), entry.path, '\0'), file.content, '\0');
+    if (S_ISREG(file.mode)) file.content = fmt::format("{}/{}", folder.native(), number);
+    take(entry, size);
+  }
+  index.clear();
+  if (std::string end; !(index >> end) || end != kEndOfIndex)
+    throw ConfigError(fmt::format("{} is damaged: remove it", folder.string()));
+}
+
+bool is_intact_layer(const fs::path& folder) {
+  bool is_intact = true;
+  read_layer_index(folder, [&](const LayerEntry& entry, uint64_t size) {
+    is_intact &= !S_ISREG(entry.file.mode) || is_as_cached(entry.file.content, size);
+  });
+  return is_intact;
+}
+
 }  // namespace
 
 void Allowance::take_content(uint64_t bytes) {
@@ -95,25 +121,15 @@ void Allowance::take_entry(size_t name_bytes) {
 std::vector<LayerEntry> entries_of_layer(const std::string& digest,
                                          const std::function<Stream()>& open,
                                          Allowance& allowance) {
-  const fs::path folder = cached_folder("layer-" + digits_of(digest), [&](const fs::path& empty) {
-    unpack(open(), digest, empty, allowance);
-  });
-  std::ifstream index(folder / "index", std::ios::binary);
-  if (!index) require_room_for_cache(errno);
+  const auto fill = [&](const fs::path& empty) { unpack(open(), digest, empty, allowance); };
+  const fs::path folder = cached_folder("layer-" + digits_of(digest), fill, is_intact_layer);
   std::vector<LayerEntry> entries;
-  LayerEntry entry;
-  guest::PackedFile& file = entry.file;
-  for (uint64_t size = 0;
-       index >> file.mode >> *file.user >> *file.group >> file.modified >> size;) {
-    std::getline(std::getline(index.ignore(), entry.path, '\0'), file.content, '\0');
-    allowance.take_entry(entry.path.size() + file.content.size());
+  read_layer_index(folder, [&](const LayerEntry& entry, uint64_t size) {
+    allowance.take_entry(entry.path.size() +
+                         (S_ISREG(entry.file.mode) ? 0 : entry.file.content.size()));
     allowance.take_content(size);
-    if (S_ISREG(file.mode)) file.content = fmt::format("{}/{}", folder.native(), entries.size());
     entries.push_back(entry);
-  }
-  index.clear();
-  if (std::string end; !(index >> end) || end != kEndOfIndex)
-    throw ConfigError(fmt::format("{} is damaged: remove it", folder.string()));
+  });
   return entries;
 }
 

@@ -6,7 +6,7 @@ seedbed_library(programs
   WARM EXCEPT supervision.proto)
 # These are linked by name, so that a project that runs no programs configures without them.
 target_link_libraries(seedbed_programs PRIVATE
-  sodium z $<BUILD_INTERFACE:nlohmann_json::nlohmann_json>)
+  re2 sodium z $<BUILD_INTERFACE:nlohmann_json::nlohmann_json>)
 
 # Every node finds the Python library in /proc/seedbed, so its text is compiled in.
 foreach(module seedbed seedbed_client seedbed_kit seedbed_server)

@@ -122,4 +122,11 @@ void Page::hanging(std::string_view lead, std::string_view text) {
   } while (!rest.empty());
 }
 
+std::string duration_text(std::chrono::seconds duration) {
+  const int64_t seconds = duration.count();
+  if (seconds < 60) return fmt::format("{}s", seconds);
+  if (seconds < 3600) return fmt::format("{}m", (seconds + 30) / 60);
+  return fmt::format("{}h{:02}m", seconds / 3600, seconds % 3600 / 60);
+}
+
 }  // namespace seedbed

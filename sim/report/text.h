@@ -2,6 +2,7 @@
 // a message holds can move the cursor of the reader's terminal.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <string>
 #include <string_view>
@@ -72,5 +73,8 @@ class Page {
  private:
   std::string text_;
 };
+
+// "2s", "3m", "2h05m".
+std::string duration_text(std::chrono::seconds duration);
 
 }  // namespace seedbed

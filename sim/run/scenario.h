@@ -21,6 +21,8 @@
 
 namespace seedbed {
 
+struct ProgramInputs;
+
 // A scenario that passed validation.
 struct Scenario {
   std::string name;  // "raft/partitions", or the path of a file elsewhere
@@ -30,6 +32,8 @@ struct Scenario {
   std::shared_ptr<google::protobuf::Message> options;
   std::string mutant;                                 // empty: the correct protocol
   std::shared_ptr<const ProtocolSpec> composed = {};  // with components: owns `protocol`
+  // Internal: the files, variables and observers of its programs. Null: those of this process.
+  std::shared_ptr<const ProgramInputs> inputs = {};
 };
 
 // From a file's text; `place` is how messages call the file.

@@ -31,6 +31,7 @@
 #include "sim/run/roles/host_trouble.h"
 #include "sim/run/roles/program_roles.h"
 #include "sim/run/roles/run_hold.h"
+#include "sim/run/roles/scenario_inputs.h"
 #include "sim/run/roles/setup_phase.h"
 #include "sim/run/tallies.h"
 #include "sim/workload/sites.h"
@@ -250,7 +251,9 @@ uint64_t minimum_ok(const Scenario& scenario) {
 Simulation::Simulation(const Scenario& scenario, uint64_t seed, StackPool& stacks,
                        const std::vector<EventSink*>& watchers, const run::Script* script,
                        bool log_choices, const FaultPlan& more_faults)
-    : scenario_(scenario),
+    : scope_(subject_of(scenario).has_processes ? std::make_unique<ProgramScope>(scenario.inputs)
+                                                : nullptr),
+      scenario_(scenario),
       seed_(seed),
       script_(script),
       choices_(seed),
@@ -664,6 +667,7 @@ void Simulation::report(RunResult& result) const {
   result.scenario = scenario_.name;
   result.mutant = scenario_.mutant;
   result.seed = seed_;
+  if (scope_ != nullptr) result.programs = setup_.views->get<ProgramResultsView>()->results;
   result.drawn.assign(scenario_.data.drawn().begin(), scenario_.data.drawn().end());
   const EventStream& stream = scheduler_.stream();
   result.trace_hash = stream.hash();

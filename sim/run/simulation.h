@@ -24,6 +24,7 @@
 
 namespace seedbed {
 
+class ProgramScope;
 class SetupPhase;
 class Steering;
 class StepWatcher;
@@ -92,6 +93,7 @@ class Simulation {
   bool clients_are_done(bool but_outside) const;
   uint64_t operations_needed() const;
 
+  std::unique_ptr<ProgramScope> scope_;  // null without processes; it must outlive the nodes
   const Scenario& scenario_;
   uint64_t seed_;
   const run::Script* script_;

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -13,6 +14,7 @@
 
 namespace seedbed {
 
+struct ProgramResults;
 struct ProtocolSpec;
 
 enum class Verdict : uint8_t {
@@ -88,6 +90,9 @@ struct RunResult {
   std::vector<std::string> warnings;     // a sentence for each of `gaps`
   std::vector<Gap> gaps = {};
   Diagnosis diagnosis = {};  // of `reason`
+  // Internal: what its programs read and put out. Null without programs, and for a run that
+  // continued a snapshot.
+  std::shared_ptr<ProgramResults> programs = {};
 };
 
 // Appends the results and the goals of a checker that has finished.

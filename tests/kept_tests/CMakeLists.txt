@@ -4,6 +4,13 @@ seedbed_python_suites(KeptTests regress_test.py
   SLOW Workflow Scenarios Places NoPass Bugs.test_a_retry Bugs.test_a_write_that_is_acknowledged
   FULL Bugs)
 seedbed_python_suites(KeptTests store_test.py SLOW Store)
+seedbed_python_suites(PresentCode present_code_test.py
+  SLOW Kinds.test_a_reproducer_gets Kinds.test_a_reproducer_from Inputs Searches Suites
+  FULL Kinds)
+seedbed_python_suites(Identity identity_test.py
+  QUICK Runtimes.test_python
+  SLOW Replays Bundles
+  FULL Runtimes)
 
 # The fields of findings and gaps, and the options that several verbs share.
 seedbed_python_suites(Findings findings_test.py QUICK Fields SLOW Spellings FULL Phrases)

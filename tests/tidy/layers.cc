@@ -45,7 +45,7 @@ std::vector<Layer> layers_of_sim() {
       // Protocols arrive as a ProtocolSpec, never as a header.
       {"sim/run/",
        {"sim/core/", "sim/world/", "sim/trace/", "sim/fault/", "sim/history/", "sim/check/",
-        "sim/workload/"},
+        "sim/workload/", "sim/child/host/program_inputs.h"},
        {"fmt/", "google/protobuf/"}},
       // What a scenario says about its programs. The loader and the command line read it too.
       {"sim/programs/plan/",
@@ -55,7 +55,7 @@ std::vector<Layer> layers_of_sim() {
       {"sim/programs/",
        {"sim/core/", "sim/child/", "sim/guest/", "sim/image/", "sim/world/", "sim/fault/",
         "sim/history/", "sim/check/", "sim/workload/", "sim/run/"},
-       {"fmt/", "google/protobuf/", "nlohmann/", "sys/", "sodium.h", "zlib.h"}},
+       {"fmt/", "google/protobuf/", "nlohmann/", "re2/", "sys/", "sodium.h", "zlib.h"}},
       // Turns Compose files into scenarios. The one door to libyaml.
       {"sim/compose/",
        {"sim/core/", "sim/child/", "sim/history/formats/encoding.h", "sim/run/",
@@ -101,6 +101,12 @@ std::vector<Layer> layers_over_runs() {
        {"sim/core/", "sim/trace/", "sim/fault/", "sim/history/", "sim/check/", "sim/world/",
         "sim/run/", "sim/explore/"},
        {"fmt/", "google/protobuf/", "nlohmann/", "zlib.h"}},
+      // The logic of the verbs that load, replay and test. It prints nothing.
+      {"sim/driver/",
+       {"sim/core/", "sim/child/", "sim/guest/", "sim/image/", "sim/history/formats/", "sim/run/",
+        "sim/programs/plan/", "sim/programs/supervision.pb.h", "sim/compose/", "sim/explore/",
+        "sim/report/"},
+       {"boost/uuid/", "fmt/", "nlohmann/", "sys/", "fcntl.h", "unistd.h"}},
   };
 }
 

@@ -3,6 +3,7 @@
 
 #include <string>
 
+#include "tests/tidy/global_rules.h"
 #include "tests/tidy/include_rules.h"
 #include "tests/tidy/name_rules.h"
 #include "tests/tidy/shape_rules.h"
@@ -312,6 +313,21 @@ TEST(Exceptions, ExcuseTheirRuleInTheirFilesOnly) {
   EXPECT_EQ(without_exceptions(findings, excuse)[0].rule, "columns");
   ASSERT_EQ(idle_exceptions(findings, excuse).size(), 1u);
   EXPECT_EQ(idle_exceptions(findings, excuse)[0].files, "c/");
+}
+
+TEST(Globals, AreFoundInNamespacesClassesAndFunctions) {
+  for (const char* const line : {"Strace* one = nullptr;", "constinit std::array<char, 9> one{};",
+                                 "  static inline const Files* one = nullptr;",
+                                 "  static std::map<int, std::shared_ptr<const Image>> one;",
+                                 "  static StackPool one(3);"}) {
+    const Findings found = mutable_globals({"sim/guest/a.cc", line});
+    ASSERT_EQ(found.size(), 1u) << line;
+    EXPECT_EQ(found[0].message, "one");
+  }
+  for (const char* const line :
+       {"constexpr int kOne = 1;", "  static const bool one = ask();", "  int one = 0;",
+        "class One;", "  static int one() {", "using One = int;"})
+    EXPECT_EQ(to_string(mutable_globals({"sim/guest/a.cc", line})), "");
 }
 
 }  // namespace

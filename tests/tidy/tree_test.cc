@@ -8,6 +8,7 @@
 #include <functional>
 
 #include "tests/places/places.h"
+#include "tests/tidy/global_rules.h"
 #include "tests/tidy/include_rules.h"
 #include "tests/tidy/name_rules.h"
 #include "tests/tidy/shape_rules.h"
@@ -52,6 +53,10 @@ TEST(Tree, IsReadWhole) {
 }
 
 TEST(Tree, IncludesFollowTheArchitecture) { EXPECT_EQ(broken(check_includes), ""); }
+
+TEST(Tree, ListsEachMutableGlobalOfRunsOfPrograms) {
+  EXPECT_EQ(to_string(check_mutable_globals(tree())), "");
+}
 
 TEST(Tree, PureCoresKnowNothingOfTheWorld) {
   EXPECT_EQ(to_string(without_exceptions(check_pure_cores(tree()), exceptions())), "");

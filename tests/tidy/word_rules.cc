@@ -68,6 +68,7 @@ const std::vector<BannedWord>& banned_words() {
       {"<fmt/core.h>", kProduct, "<fmt/format.h>: only that has fmt::format in every version"},
       {"DebugString", kProduct, kStableText},
       {"ShortDebugString", kProduct, kStableText},
+      {"fmt::print", {"sim/driver/"}, "a field of the result, or a function of DriverContext"},
       {"std::regex", {"tests/"}, "Regex of tests/pattern: it is compiled once"},
   };
   return kWords;

@@ -30,11 +30,11 @@ list(JOIN verbs "|" verbs)
 
 seedbed_library(cli DEPENDS
   seedbed::core seedbed::trace seedbed::formats seedbed::check seedbed::run seedbed::explore
-  seedbed::report seedbed::child
+  seedbed::report seedbed::child seedbed::driver
   COLD GROUPS ${verbs} EXCEPT ${optional})
 seedbed_library(cli_optional DEPENDS
   seedbed::cli seedbed::run seedbed::guest seedbed::image seedbed::real seedbed::compose
-  seedbed::program_plan
+  seedbed::program_plan seedbed::driver_optional
   COLD GROUPS tools/cli/play/http_server tools/cli/play/ ONLY ${optional})
 seedbed_link_optional(seedbed_cli seedbed::cli_optional)
 # The two archives call each other. A test that enters only one command may need a third pass.

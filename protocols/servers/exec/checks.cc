@@ -3,7 +3,9 @@
 #include <fmt/format.h>
 
 #include "protocols/servers/exec/host.h"
+#include "sim/check/compat/stored_sentence.h"
 #include "sim/child/stderr_summary.h"
+#include "sim/programs/checks/crash_reports.h"
 #include "sim/programs/checks/refusals.h"
 #include "sim/run/roles/exec_names.h"
 
@@ -22,11 +24,8 @@ class ExecCheck final : public Checker {
 
   void on_event(const TraceEvent& event) override {
     refusals_.on_event(event);
-    if (event.kind == EventKind::kChoice && event.name == exec_names::kOutput) {
-      constexpr size_t kKeptBytes = 4096;
-      last_output_ += event.bytes;
-      if (last_output_.size() > kKeptBytes) last_output_.erase(0, last_output_.size() - kKeptBytes);
-    }
+    if (event.kind == EventKind::kChoice && event.name == exec_names::kOutput)
+      output_.append(event.bytes);
     has_exited_ |= event.kind == EventKind::kChoice && event.name == exec_names::kExit;
     std::optional<programs::Breakdown> breakdown = dialect_.read(event);
     if (!breakdown) return;
@@ -36,10 +35,15 @@ class ExecCheck final : public Checker {
     const std::string message = fmt::format(
         "the command {}{}{}", breakdown->command.empty() ? "" : "`" + breakdown->command + "` ",
         breakdown->what, breakdown->due.empty() ? "" : ": " + breakdown->due);
-    breakdown->output = last_output_;
+    constexpr size_t kQuotedBytes = 4096;
+    breakdown->output = output_.last(kQuotedBytes);
+    Diagnosis diagnosis{.cause = breakdown->cause,
+                        .output = stderr_summary(breakdown->output),
+                        .process_end = process_end_in(breakdown->what)};
+    if (!diagnosis.process_end.empty()) programs::read_crash_report(output_.last(), diagnosis);
     conclude(is_tested ? CheckStatus::kViolation : CheckStatus::kInconclusive, message,
              refusals_.suspects(event.node, *breakdown), event.index,
-             {.diagnosis = {.cause = breakdown->cause, .output = stderr_summary(last_output_)}});
+             {.diagnosis = std::move(diagnosis)});
   }
 
   void finish() override {
@@ -57,7 +61,7 @@ class ExecCheck final : public Checker {
 
   programs::Dialect dialect_;
   programs::Refusals refusals_;
-  std::string last_output_;
+  programs::OutputTail output_;
   bool has_exited_ = false;
   bool has_broken_down_ = false;
 };

@@ -2,15 +2,9 @@
 
 #include <utility>
 
-#include "sim/guest/coverage/block_watcher.h"
-#include "sim/guest/strace/strace.h"
 #include "sim/programs/node/stall_settings.h"
 
 namespace seedbed::servers {
-
-StartPause::~StartPause() {
-  if (suspended_watcher_ != nullptr) guest::BlockWatcher::active = suspended_watcher_;
-}
 
 void StartPause::prepare(programs::Machine& machine) {
   if (start_->pause == CommandStart::Pause::kNever) return;
@@ -19,8 +13,10 @@ void StartPause::prepare(programs::Machine& machine) {
       .waits_in_any_case = start_->pause == CommandStart::Pause::kAlways});
   if (!start_->is_trial) return;
   machine.shared().programs->abandon();
-  suspended_watcher_ = std::exchange(guest::BlockWatcher::active, nullptr);
-  if (guest::Strace* const strace = guest::Strace::active()) strace->use_clock(nullptr);
+  const auto unobserved = std::make_shared<ProgramInputs>(ProgramScope::inputs());
+  unobserved->block_watcher = nullptr;
+  unobserved->strace = nullptr;
+  trial_scope_.emplace(unobserved);
 }
 
 bool StartPause::begins() {

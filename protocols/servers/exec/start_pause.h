@@ -6,22 +6,16 @@
 #include <optional>
 #include <utility>
 
+#include "sim/child/host/program_inputs.h"
 #include "sim/guest/snapshot/first_thread.h"
 #include "sim/programs/node/machine.h"
 #include "sim/run/branch/command_start.h"
-
-namespace seedbed::guest {
-class BlockWatcher;
-}
 
 namespace seedbed::servers {
 
 class StartPause {
  public:
   explicit StartPause(std::shared_ptr<CommandStart> start) : start_(std::move(start)) {}
-  ~StartPause();
-  StartPause(const StartPause&) = delete;
-  StartPause& operator=(const StartPause&) = delete;
 
   // Call it between the boot of `machine` and its first command. This object must outlive it.
   void prepare(programs::Machine& machine);
@@ -33,7 +27,7 @@ class StartPause {
  private:
   std::shared_ptr<CommandStart> start_;
   std::optional<guest::FirstThread> first_thread_;
-  guest::BlockWatcher* suspended_watcher_ = nullptr;  // during a trial
+  std::optional<ProgramScope> trial_scope_;  // hides a trial from the observers
 };
 
 }  // namespace seedbed::servers

@@ -86,6 +86,16 @@ StoredSentence read_stored_sentence(std::string_view check, std::string_view sen
   return {read_stored_assertion(sentence), std::string(sentence)};
 }
 
+std::string process_end_in(std::string_view phrase) {
+  for (const auto& [words, kind] : {std::pair("exited with status ", "status "),
+                                    std::pair("was killed by signal ", "signal ")}) {
+    const std::string_view rest = split_off(phrase, words);
+    if (!rest.empty())
+      return kind + std::string(rest.substr(0, rest.find_first_not_of("0123456789")));
+  }
+  return "";
+}
+
 bool was_taken_as_routine(std::string_view call, std::string_view command,
                           std::string_view output) {
   std::string_view program = command.substr(0, command.find(' '));

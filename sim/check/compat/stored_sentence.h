@@ -18,6 +18,10 @@ struct StoredSentence {
 // the check ProgramRuns.
 StoredSentence read_stored_sentence(std::string_view check, std::string_view sentence);
 
+// "status 1" or "signal 11" from Seedbed's own `phrase` about the end of a process, or else empty.
+// A breakdown has no field for it, because released traces would then differ from their replays.
+std::string process_end_in(std::string_view phrase);
+
 // The traces of those releases do not say which refused calls were routine for the program. This is
 // their rule, which keeps their verdicts. It applies to no new run.
 bool was_taken_as_routine(std::string_view call, std::string_view command, std::string_view output);

@@ -4,11 +4,10 @@
 
 #include <filesystem>
 
+#include "sim/core/hash.h"
+
 namespace seedbed {
 namespace {
-
-// A run may keep pointers into a view until this process ends, so no view is destroyed.
-constinit HostView* replacing_view = nullptr;
 
 const char* path_or_here(const std::string& path) { return path.empty() ? "." : path.c_str(); }
 
@@ -60,12 +59,17 @@ HostView& view_of_machine() {
   return view;
 }
 
-HostView& host_view() { return replacing_view != nullptr ? *replacing_view : view_of_machine(); }
+const HostView& host_view() {
+  const std::shared_ptr<const HostView>& given = ProgramScope::inputs().host;
+  return given != nullptr ? *given : view_of_machine();
+}
 
-void replace_host_view(std::shared_ptr<HostView> view) {
-  static std::vector<std::shared_ptr<HostView>> kept;
-  replacing_view = view.get();
-  if (view != nullptr) kept.push_back(std::move(view));
+void use_host(std::shared_ptr<const HostView> view, ProgramInputs& inputs) {
+  uint64_t key = view->key_of_files();
+  for (const auto& [name, value] : view->variables())
+    key = hash_bytes(value, hash_bytes(name, key));
+  inputs.host_key = key | 1;
+  inputs.host = std::move(view);
 }
 
 }  // namespace seedbed

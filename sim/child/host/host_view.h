@@ -3,7 +3,7 @@
 //
 //   if (S_ISREG(host_view().mode_of(path))) read(host_view().content_of(path));
 //
-// The view changes only between runs. Within a run, the caller must hold a ChildDoor.
+// Within a run, the caller must hold a ChildDoor.
 #pragma once
 
 #include <sys/stat.h>
@@ -17,6 +17,7 @@
 #include <utility>
 #include <vector>
 
+#include "sim/child/host/program_inputs.h"
 #include "sim/child/variables.h"
 
 namespace seedbed {
@@ -44,6 +45,8 @@ class HostView {
   virtual std::vector<std::string> names_in(const std::string& folder, size_t limit,
                                             std::error_code& error) const;
 
+  // Differs between views that have different files. It is 0 for those of this machine.
+  virtual uint64_t key_of_files() const { return 0; }
   virtual bool is_packed() const { return false; }
   // True if no program may look at files behind the supervisor's back, or come from a cache.
   bool needs_supervisor() const { return is_packed() || uses != nullptr; }
@@ -63,10 +66,11 @@ class HostView {
   void add_use(const std::string& path, HostUse use) const;
 };
 
-HostView& host_view();
-// This machine's own view.
+// The view of the innermost ProgramScope.
+const HostView& host_view();
+// This machine's own view. A program sets its `ready_scenarios` once, at its start.
 HostView& view_of_machine();
-// Null goes back to this machine.
-void replace_host_view(std::shared_ptr<HostView> view);
+// Gives the programs `view`, which must not change afterwards.
+void use_host(std::shared_ptr<const HostView> view, ProgramInputs& inputs);
 
 }  // namespace seedbed

@@ -8,6 +8,7 @@
 
 #include "sim/core/strings.h"
 #include "sim/explore/campaign/campaign.h"
+#include "sim/explore/replay/failure_identity.h"
 
 namespace seedbed {
 namespace {
@@ -34,6 +35,9 @@ std::vector<std::string> marks_of(const CampaignFinding& finding, bool one_bug) 
   if (!tells_of_a_bug(finding) || finding.check.empty()) {
     return {finding.verdict + ' ' + finding.check};
   }
+  // Two crashes of a program may break the same further checks, and are still two bugs.
+  const FailureIdentity identity = identity_of(finding.check, finding.diagnosis);
+  if (identity != FailureIdentity{.check = finding.check}) return {to_string(identity)};
   std::vector<std::string> marks = finding.broken;
   marks.push_back(finding.check);
   return marks;

@@ -1,5 +1,6 @@
 // Groups findings that probably have one cause. A bug can violate several checks, in different runs
 // and under different faults. Groups are the transitive closure of "the same check failed in both".
+// Failures of programs that say more than their check are grouped by their identity instead.
 //
 //   for (const Group& group : group_findings(result.findings)) show(*group.first, group.count);
 #pragma once

@@ -4,11 +4,13 @@
 #include <utility>
 
 #include "sim/explore/campaign/worker.h"
+#include "sim/explore/replay/failure_identity.h"
 
 namespace seedbed {
 
 ReproducerKey reproducer_key(const CampaignFinding& finding) {
-  return {finding.scenario, finding.verdict, finding.check,
+  return {finding.scenario, finding.verdict,
+          to_string(identity_of(finding.check, finding.diagnosis)),
           finding.guided && finding.check.empty()};
 }
 
@@ -63,6 +65,7 @@ void CampaignLedger::add(const CampaignFinding& finding) {
   if (is_new) return;
   if (finding.seed < findings[first->second].seed) std::swap(first->second, later);
   std::string().swap(findings[later].reproducer);
+  std::string().swap(findings[later].recording);
 }
 
 CampaignResult CampaignLedger::close(bool came_to_its_end) {

@@ -57,6 +57,7 @@ void add_findings(const explore::Report& report, RunRecord& run) {
     finding.check = report.check();
     finding.message = report.reason();
     finding.diagnosis = from_wire(report.diagnosis());
+    finding.recording = report.recording();
     run.findings.push_back(finding);
   } else if (report.unreached_size() > 0) {
     finding.check = kRequiredProbe;

@@ -38,6 +38,8 @@ struct CampaignFinding {
   // It is that of the hunt's calm run, which has no faults. If `reproducer` is not empty, the seed
   // alone gives another run.
   bool calm = false;
+  // Internal: the reproducer of a seed of programs that was run twice, which spares a third run.
+  std::string recording{};
 };
 
 // One run of a campaign.

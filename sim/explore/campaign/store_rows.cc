@@ -162,10 +162,13 @@ void insert_ranges(Statement& insert, uint64_t campaign, const SeedSet& seeds,
 
 std::string select_findings(Database& database, std::string_view more) {
   const bool has_diagnoses = has_table(database, "diagnoses");
+  const bool has_ends = has_table(database, "program_ends");
   return fmt::format(
-      "SELECT seed, verdict, noticed_by, message, shape, broken, {}, {} FROM findings{}",
-      has_diagnoses ? "cause, role, place, output" : "'', '', '', ''", more,
-      has_diagnoses ? " LEFT JOIN diagnoses USING (campaign, seed, verdict)" : "");
+      "SELECT seed, verdict, noticed_by, message, shape, broken, {}, {}, {} FROM findings{}{}",
+      has_diagnoses ? "cause, role, place, output" : "'', '', '', ''",
+      has_ends ? "process_end, test, exception, site" : "'', '', '', ''", more,
+      has_diagnoses ? " LEFT JOIN diagnoses USING (campaign, seed, verdict)" : "",
+      has_ends ? " LEFT JOIN program_ends USING (campaign, seed, verdict)" : "");
 }
 
 CampaignFinding finding_of(const Statement& row) {
@@ -178,7 +181,8 @@ CampaignFinding finding_of(const Statement& row) {
           .broken = split_names(row.text(5)),
           .diagnosis = cause.empty()
                            ? read_stored_sentence(row.text(2), row.text(3)).diagnosis
-                           : Diagnosis{cause_named(cause), row.text(7), row.text(8), row.text(9)}};
+                           : Diagnosis{cause_named(cause), row.text(7), row.text(8), row.text(9),
+                                       row.text(10), row.text(11), row.text(12), row.text(13)}};
 }
 
 std::optional<uint64_t> find_campaign(Database& database, const StoreKey& key) {
@@ -221,7 +225,7 @@ Kept load_campaign(Database& database, uint64_t campaign) {
 void replace_campaign(Database& database, uint64_t campaign, const Kept& kept,
                       const std::function<std::string(const CampaignFinding&)>& reproduce) {
   for (const char* table : {"seeds", "checked_seeds", "tallies", "merged_parts", "features",
-                            "findings", "diagnoses", "reproducers"}) {
+                            "findings", "diagnoses", "program_ends", "reproducers"}) {
     database.prepare(fmt::format("DELETE FROM {} WHERE campaign = ?", table)).run(campaign);
   }
   database.prepare("UPDATE campaigns SET run_twice = 0, events = 0, core_ns = 0 WHERE id = ?")
@@ -278,6 +282,8 @@ FindingRows::FindingRows(Database& database)
     : finding_(database.prepare(
           "INSERT OR IGNORE INTO findings VALUES (?, ?, ?, ?, ?, ?, ?, ?, strftime('%s'))")),
       diagnosis_(database.prepare("INSERT OR IGNORE INTO diagnoses VALUES (?, ?, ?, ?, ?, ?, ?)")),
+      program_end_(
+          database.prepare("INSERT OR IGNORE INTO program_ends VALUES (?, ?, ?, ?, ?, ?, ?)")),
       reproducer_(database.prepare("INSERT OR IGNORE INTO reproducers VALUES (?, ?, ?, ?)")) {}
 
 void FindingRows::add(uint64_t campaign, const CampaignFinding& finding,
@@ -287,6 +293,10 @@ void FindingRows::add(uint64_t campaign, const CampaignFinding& finding,
   const Diagnosis& diagnosis = finding.diagnosis;
   diagnosis_.run(campaign, finding.seed, finding.verdict, to_string(diagnosis.cause),
                  diagnosis.role, diagnosis.place, diagnosis.output);
+  if (!diagnosis.process_end.empty()) {
+    program_end_.run(campaign, finding.seed, finding.verdict, diagnosis.process_end, diagnosis.test,
+                     diagnosis.exception, diagnosis.site);
+  }
   if (finding.guided) reproducer_.run(campaign, finding.seed, finding.verdict, finding.reproducer);
 }
 

@@ -18,7 +18,7 @@ namespace seedbed {
 // The start of a query for findings, up to its FROM clause. The columns `more` begin at
 // kFindingColumns.
 std::string select_findings(Database& database, std::string_view more);
-inline constexpr int kFindingColumns = 10;
+inline constexpr int kFindingColumns = 14;
 // From a row of such a query.
 CampaignFinding finding_of(const Statement& row);
 
@@ -46,7 +46,7 @@ class FindingRows {
   void add(uint64_t campaign, const CampaignFinding& finding, const std::string& reproduce);
 
  private:
-  Statement finding_, diagnosis_, reproducer_;
+  Statement finding_, diagnosis_, program_end_, reproducer_;
 };
 
 // Adds them as the last batch. Returns the id of the last row.

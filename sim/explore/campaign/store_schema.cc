@@ -105,6 +105,16 @@ CREATE TABLE IF NOT EXISTS diagnoses (
   place TEXT NOT NULL,
   output TEXT NOT NULL,
   PRIMARY KEY (campaign, seed, verdict)) WITHOUT ROWID;
+-- Its further fields, for a program that has ended. Releases up to 0.5.0 wrote none.
+CREATE TABLE IF NOT EXISTS program_ends (
+  campaign INTEGER NOT NULL,
+  seed INTEGER NOT NULL,
+  verdict TEXT NOT NULL,
+  process_end TEXT NOT NULL,
+  test TEXT NOT NULL,
+  exception TEXT NOT NULL,
+  site TEXT NOT NULL,
+  PRIMARY KEY (campaign, seed, verdict)) WITHOUT ROWID;
 -- In how many runs each coverage feature was seen; 3 stands for more than two (discovery.h).
 CREATE TABLE IF NOT EXISTS features (
   campaign INTEGER NOT NULL,

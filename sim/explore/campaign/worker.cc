@@ -24,6 +24,7 @@
 #include "sim/explore/expectation.h"
 #include "sim/explore/explorers/explorer.h"
 #include "sim/explore/last_words.h"
+#include "sim/explore/replay/byte_comparison.h"
 #include "sim/explore/replay/limit_endings.h"
 #include "sim/explore/stored_diagnosis.h"
 #include "sim/explore/twice.h"
@@ -211,7 +212,11 @@ class Jobs {
             : job.seed == options_.first_seed;
     if (!scenario.data.real_time() && is_compared(job.seed, is_first)) {
       report.set_run_twice(true);
-      report.set_nondeterminism(difference_when_run_again(runner_, scenario, result));
+      const bool records = !judgement.expected_verdict && subject_of(scenario).is_users_code;
+      const SecondRun second = compare_with_second_run(
+          runner_, scenario, result, records ? std::optional(options_.revision) : std::nullopt);
+      report.set_nondeterminism(second.difference);
+      if (second.recording) report.set_recording(to_text(*second.recording));
     }
     report.set_check_summary(summarise_checks(result, report.run_twice()));
   }

@@ -140,7 +140,7 @@ void HuntControls::run_calm_runs() {
   }
 }
 
-CampaignResult HuntControls::run_seeds() const {
+CampaignResult HuntControls::run_seeds(const RunSource& source) const {
   CampaignOptions options = options_;
   size_t failed = 0;
   uint64_t added_runs = 0;
@@ -159,7 +159,7 @@ CampaignResult HuntControls::run_seeds() const {
   }
   const bool is_over = failed == records_.size() || (failed > 0 && options.fail_fast);
   CampaignResult result =
-      is_over ? CampaignLedger(options).close(failed == records_.size()) : run_campaign(options);
+      is_over ? CampaignLedger(options).close(failed == records_.size()) : source(options);
   result.runs_before -= added_runs;
   result.planned -= std::min(seeds_left_out, result.planned);
   if (result.store_failure.empty()) result.store_failure = store_failure_;

@@ -31,6 +31,9 @@ ControlRecords control_records_in(const Kept& kept);
 void add_gaps_of_controls(const ControlRecords& records, const Scenario& scenario,
                           CampaignResult& result);
 
+// Makes the runs of a hunt: seeds, the trials of an explorer, or crash points.
+using RunSource = std::function<CampaignResult(const CampaignOptions&)>;
+
 class HuntControls {
  public:
   // `show` is told several times a second what is being run. A record is taken from
@@ -42,7 +45,7 @@ class HuntControls {
   void run_calm_runs();
   // Hunts the scenarios whose calm run has not failed. The result has the failures of the
   // others, as one run and one finding each.
-  CampaignResult run_seeds() const;
+  CampaignResult run_seeds(const RunSource& source = run_campaign) const;
   // Of the scenarios that `result` would let pass. Adds their gaps.
   void run_controls(CampaignResult& result);
 

@@ -12,6 +12,7 @@
 #include "sim/explore/record.h"
 #include "sim/explore/worker_process.h"
 #include "sim/run/branch/steering.h"
+#include "sim/run/roles/scenario_inputs.h"
 #include "sim/run/roles/setup_phase.h"
 #include "sim/run/simulation.h"
 #include "sim/trace/describe.h"
@@ -151,6 +152,11 @@ class Chronicle final : public EventSink {
   Time last_choice_ = kStart;
 };
 
+bool has_met_deadline(const FailingRun& run) {
+  const RealDeadline* const deadline = inputs_of(run.reproducer.scenario).deadline;
+  return deadline != nullptr && deadline->has_struck();
+}
+
 // Some checks judge only a whole run, and some find fault with any run that is cut off.
 void find_horizon(Runner& runner, const Chronicle& chronicle, FailingRun& run) {
   constexpr Duration kMinMargin = 400ms;
@@ -165,10 +171,11 @@ void find_horizon(Runner& runner, const Chronicle& chronicle, FailingRun& run) {
       run.result.verdict != Verdict::kLiveness && run.reproducer.scenario.data.checker().empty();
   const auto fits = [&] { return shows_by(horizon) && !shows_by(kStart + elapsed / 2); };
   const auto answer = [&](const MessageSocket& parent) {
-    parent.send(fits() && !RealDeadline::has_struck() ? "fits" : "");
+    parent.send(fits() && !has_met_deadline(run) ? "fits" : "");
   };
-  if (may_be_cut &&
-      (run.is_slow() ? !last_message_of(answer, RealDeadline::strike).empty() : fits())) {
+  RealDeadline* const deadline = inputs_of(run.reproducer.scenario).deadline;
+  const auto is_late = [&] { return deadline != nullptr && deadline->strike(); };
+  if (may_be_cut && (run.is_slow() ? !last_message_of(answer, is_late).empty() : fits())) {
     run.horizon = horizon;
     return;
   }
@@ -203,7 +210,7 @@ FailingRun examine(Runner& runner, const Reproducer& reproducer, std::string_vie
   run.result = run.is_slow() ? record_run(runner, reproducer.scenario, reproducer.seed,
                                           {.revision = std::string(revision)}, write, options)
                              : replay(runner, reproducer, options);
-  run.is_cut_off = RealDeadline::has_struck();
+  run.is_cut_off = has_met_deadline(run);
   if (run.is_cut_off) return run;
   run.reproducer.script = runner.script();
   note_result(run.reproducer, run.result, revision);
@@ -213,7 +220,7 @@ FailingRun examine(Runner& runner, const Reproducer& reproducer, std::string_vie
       run.result.trace_hash == reproducer.trace_hash && !draws_faults(reproducer.script);
   const auto differs_again = [&] {
     const RunResult again = replay(runner, run.reproducer);
-    return again.trace_hash != run.result.trace_hash && !RealDeadline::has_struck();
+    return again.trace_hash != run.result.trace_hash && !has_met_deadline(run);
   };
   if (!has_repeated && differs_again()) {
     throw ConfigError(

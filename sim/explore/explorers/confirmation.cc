@@ -96,7 +96,7 @@ void Confirmation::confirm_logged(const Trial& trial, TrialResult& tried) {
   Reproducer& found = tried.finding.emplace(trial.reproducer());
   found.script = runner_.script();
   note_result(found, tried.result, "");
-  note_manifest(found);
+  note_manifest(found, tried.result);
 }
 
 void Confirmation::confirm(const Trial& trial, TrialResult& tried) {
@@ -111,7 +111,7 @@ void Confirmation::confirm(const Trial& trial, TrialResult& tried) {
   if (!is_stopped && !needs_replay && tried.result.verdict == Verdict::kViolation &&
       !listed_.insert(kind_of(tried.result)).second) {
     note_result(found, tried.result, "");
-    note_manifest(found);
+    note_manifest(found, tried.result);
     tried.finding = std::move(found);
     return;
   }
@@ -133,7 +133,7 @@ void Confirmation::confirm(const Trial& trial, TrialResult& tried) {
        stalls_without_faults(found)))
     return;
   note_result(found, whole, "");
-  note_manifest(found);
+  note_manifest(found, whole);
   tried.result = whole;
   tried.finding = std::move(found);
 }

@@ -103,10 +103,10 @@ std::string first_differing_output(const trace::OutputDigest& recorded, const Ou
 
 }  // namespace
 
-ProgramOutput output_of_last_run(const Scenario& scenario, const RunResult& result) {
+ProgramOutput output_of_run(const Scenario& scenario, const RunResult& result) {
   if (!subject_of(scenario).is_users_code || was_starved(result) || exceeded_a_limit(result))
     return nullptr;
-  return guest::last_output();
+  return guest::output_in(result.programs);
 }
 
 trace::OutputDigest digest_of(const OutputLog& output, const RunResult& result,
@@ -122,18 +122,18 @@ trace::OutputDigest digest_of(const OutputLog& output, const RunResult& result,
   return digest;
 }
 
-void note_manifest(Reproducer& reproducer) {
+void note_manifest(Reproducer& reproducer, const RunResult& result) {
   if (!subject_of(reproducer.scenario).is_users_code) return;
-  reproducer.manifest = manifest_of_last_run(reproducer.scenario);
+  reproducer.manifest = manifest_of_run(reproducer.scenario, result);
   reproducer.is_edited = false;
-  add_sites_of_stalls(reproducer);
+  add_sites_of_stalls(reproducer, result);
 }
 
 void note_output(Reproducer& reproducer, const RunResult& result) {
   constexpr size_t kChecksums = 64;  // they fill one line
-  if (const ProgramOutput output = output_of_last_run(reproducer.scenario, result))
+  if (const ProgramOutput output = output_of_run(reproducer.scenario, result))
     reproducer.output = digest_of(*output, result, kChecksums);
-  note_manifest(reproducer);
+  note_manifest(reproducer, result);
 }
 
 ByteComparison compare_bytes(const ProgramOutput& first, const ProgramOutput& second) {
@@ -155,6 +155,16 @@ ByteComparison compare_bytes(const trace::OutputDigest& recorded, const ProgramO
   if (const std::string kinds = differing_kinds(digests, replayed->digests()); !kinds.empty())
     bytes.difference = kinds + ", " + first_differing_output(recorded, *replayed);
   return bytes;
+}
+
+Reproducer recording_of(const Runner& runner, const Scenario& scenario, const RunResult& result,
+                        std::string_view revision) {
+  Reproducer reproducer{
+      .scenario = resolve(scenario, result.seed), .seed = result.seed, .script = runner.script()};
+  note_result(reproducer, result, revision);
+  note_output(reproducer, result);
+  if (subject_of(scenario).is_users_code) reproducer.origin.hash = hash_of_scenario(scenario);
+  return reproducer;
 }
 
 }  // namespace seedbed

@@ -2,12 +2,13 @@
 // none of that.
 //
 //   const RunResult result = runner.run(scenario, seed);
-//   const ByteComparison bytes = compare_bytes(recorded, output_of_last_run(scenario, result));
+//   const ByteComparison bytes = compare_bytes(recorded, output_of_run(scenario, result));
 //   if (bytes.fails()) print(bytes.difference);
 #pragma once
 
 #include <cstddef>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -20,21 +21,20 @@ namespace seedbed {
 
 using ProgramOutput = std::shared_ptr<const guest::OutputLog>;
 
-// Of the run that has just given `result` in this process. Null if it had no programs, or if a
+// Null if the run had no programs, or if a
 // limit ended it, which may strike at any byte.
-ProgramOutput output_of_last_run(const Scenario& scenario, const RunResult& result);
+ProgramOutput output_of_run(const Scenario& scenario, const RunResult& result);
 
 // What a file stores of `output`. With fewer checksums than outputs, a difference is located less
 // exactly.
 trace::OutputDigest digest_of(const guest::OutputLog& output, const RunResult& result,
                               size_t max_checksums);
 
-// Stores the manifest of the run that ended last in this process, with the sites of the script's
+// Stores the manifest of the run of `result`, with the sites of the script's
 // stalls. Does nothing for a built-in protocol.
-void note_manifest(Reproducer& reproducer);
+void note_manifest(Reproducer& reproducer, const RunResult& result);
 
-// Stores such a digest, and the manifest, in `reproducer`, whose run has just given `result` in
-// this process.
+// Stores such a digest, and the manifest, in `reproducer`, whose run has given `result`.
 void note_output(Reproducer& reproducer, const RunResult& result);
 
 struct ByteComparison {
@@ -56,10 +56,14 @@ ByteComparison compare_bytes(const trace::OutputDigest& recorded, const ProgramO
 struct SecondRun {
   std::string difference;  // as of difference_when_run_again()
   ByteComparison bytes;
+  std::optional<Reproducer> recording = {};  // if it was asked for, and the runs do not differ
 };
+// As difference_when_run_again() (twice.h). With a `revision`, the second run is also recorded.
+SecondRun compare_with_second_run(Runner& runner, const Scenario& scenario, const RunResult& before,
+                                  const std::optional<std::string>& revision = {});
 
-// As difference_when_run_again() (twice.h), but `before` must be the last run of this process.
-SecondRun compare_with_second_run(Runner& runner, const Scenario& scenario,
-                                  const RunResult& before);
+// The reproducer of `result`, which is the last run of `runner` and has logged its choices.
+Reproducer recording_of(const Runner& runner, const Scenario& scenario, const RunResult& result,
+                        std::string_view revision);
 
 }  // namespace seedbed

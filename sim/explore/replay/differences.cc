@@ -102,12 +102,12 @@ void compare_installed(const trace::Manifest& recorded, const trace::Manifest& p
 }
 
 // The scenario, and the project's files that the run has read.
-std::string users_texts(const Scenario& scenario) {
+std::string users_texts(const Scenario& scenario, const RunResult& run) {
   constexpr size_t kMaxBytes = size_t{64} << 20;
   const std::string project = project_of(scenario);
   std::string text = to_text(scenario);
   std::string block(size_t{1} << 20, '\0');
-  for (const std::string& path : files_of_last_run(scenario)) {
+  for (const std::string& path : files_of_run(scenario, run)) {
     if (!lies_in(path, project) || !package_of(path).empty()) continue;
     std::ifstream file(host_view().content_of(path), std::ios::binary);
     while (text.size() < kMaxBytes && file.read(block.data(), std::ssize(block)).gcount() > 0)
@@ -128,7 +128,7 @@ bool mentions(std::string_view text, std::string_view name) {
 }
 
 void compare_variables(const trace::Manifest& recorded, const trace::Manifest& present,
-                       const Scenario& scenario, Differences& found) {
+                       const Scenario& scenario, const RunResult& run, Differences& found) {
   const auto then = variables_in(recorded);
   const auto now = variables_in(present);
   std::vector<std::pair<std::string, const char*>> differing;  // those with other values first
@@ -141,7 +141,7 @@ void compare_variables(const trace::Manifest& recorded, const trace::Manifest& p
   for (const auto& [name, value] : now) {
     if (!then.contains(name)) differing.emplace_back(name, "new");
   }
-  const std::string text = differing.empty() ? "" : users_texts(scenario);
+  const std::string text = differing.empty() ? "" : users_texts(scenario, run);
   const bool is_closed = has_closed_environment(scenario);
   Names likely;
   Names others;
@@ -183,21 +183,24 @@ std::vector<std::string> Differences::lines() const {
   return all;
 }
 
-Differences compare_with_last_run(const trace::Manifest& recorded, const Scenario& scenario) {
-  const trace::Manifest present = manifest_of_last_run(scenario);
+Differences differences_from(const trace::Manifest& recorded, const Scenario& scenario,
+                             const RunResult& run) {
+  const ProgramScope scope(scenario.inputs);
+  const trace::Manifest present = manifest_of_run(scenario, run);
   Differences found;
   compare_project(recorded, present, scenario, found);
   compare_installed(recorded, present, found);
   found.programs_changed = !found.likely.empty();
-  compare_variables(recorded, present, scenario, found);
+  compare_variables(recorded, present, scenario, run, found);
   compare_machines(recorded, present, found);
   return found;
 }
 
-std::string doubt_about_rdrand(const Scenario& scenario) {
+std::string doubt_about_rdrand(const Scenario& scenario, const RunResult& run) {
+  const ProgramScope scope(scenario.inputs);
   if (guest::facts_of_machine().hides_rdrand) return "";
   Names users;
-  for (const std::string& path : files_of_last_run(scenario)) {
+  for (const std::string& path : files_of_run(scenario, run)) {
     if (guest::may_use_rdrand(host_view().content_of(path)))
       users.push_back(std::filesystem::path(path).filename());
   }

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "sim/run/scenario.h"
+#include "sim/run/verdict.h"
 #include "sim/trace/trace.pb.h"
 
 namespace seedbed {
@@ -22,10 +23,11 @@ struct Differences {
   bool programs_changed = false;
 };
 
-// The run that ended last in this process must be one of `scenario`. Reads files.
-Differences compare_with_last_run(const trace::Manifest& recorded, const Scenario& scenario);
+// `run` is one of `scenario`. Reads files.
+Differences differences_from(const trace::Manifest& recorded, const Scenario& scenario,
+                             const RunResult& run);
 
 // A sentence if that run may have got random numbers from the processor; otherwise empty.
-std::string doubt_about_rdrand(const Scenario& scenario);
+std::string doubt_about_rdrand(const Scenario& scenario, const RunResult& run);
 
 }  // namespace seedbed

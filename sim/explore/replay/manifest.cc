@@ -16,6 +16,7 @@
 #include "sim/core/strings.h"
 #include "sim/explore/replay/variables.h"
 #include "sim/guest/run_inputs.h"
+#include "sim/guest/run_state.h"
 #include "sim/run/roles/composer_role.h"
 #include "sim/run/roles/option_value.h"
 #include "sim/run/roles/program_roles.h"
@@ -109,13 +110,19 @@ void add_single(const std::set<std::pair<std::string, std::string>>& files, Mani
   }
 }
 
-void add_files(const Scenario& scenario, const std::string& project, trace::Manifest& manifest) {
+const guest::RunInputs& inputs_read_by(const RunResult& run) {
+  static const guest::RunInputs kNone;
+  return run.programs != nullptr ? run.programs->log.all_inputs() : kNone;
+}
+
+void add_files(const Scenario& scenario, const RunResult& run, const std::string& project,
+               trace::Manifest& manifest) {
   const HostView& host = host_view();
   const std::string start = host.canonical(scenario.data.directory()).value_or("/");
   std::set<std::pair<std::string, std::string>> own;
   std::set<std::pair<std::string, std::string>> programs;
   FileGroups packages;
-  for (const std::string& path : files_of_last_run(scenario)) {
+  for (const std::string& path : files_of_run(scenario, run)) {
     const FileFacts facts = facts_of_file(path);
     const std::string name = std::filesystem::path(path).filename();
     const bool is_ready = lies_in(path, host.ready_scenarios) && project != host.ready_scenarios;
@@ -135,9 +142,9 @@ void add_files(const Scenario& scenario, const std::string& project, trace::Mani
   add_folded(packages, *manifest.mutable_package());
 }
 
-uint64_t hash_of_attributes(const std::string& project) {
+uint64_t hash_of_attributes(const RunResult& run, const std::string& project) {
   uint64_t hash = 0;
-  for (const std::string& path : guest::last_inputs().examined) {
+  for (const std::string& path : inputs_read_by(run).examined) {
     struct stat status {};
     if (lies_in(path, project) && !host_view().is_packed() && stat(path.c_str(), &status) == 0)
       hash += mix(hash_bytes(path.substr(project.size())), mix(status.st_mode, status.st_mtime));
@@ -166,7 +173,7 @@ void add_commands_of_templates(const run::Scenario& data, std::set<std::string>&
   // The run has reported that.
 }
 
-std::set<std::string> named_files(const run::Scenario& data) {
+std::set<std::string> named_files(const run::Scenario& data, const RunResult& run) {
   std::set<std::string> paths;
   add_commands_of_templates(data, paths);
   for (const run::CheckerProgram& checker : data.checker())
@@ -182,7 +189,7 @@ std::set<std::string> named_files(const run::Scenario& data) {
   }
   // Programs may have run without the supervisor.
   for (const NamedCommand& named :
-       guest::last_inputs().files.empty() && guest::last_inputs().images.empty()
+       inputs_read_by(run).files.empty() && inputs_read_by(run).images.empty()
            ? commands_of(data)
            : std::vector<NamedCommand>())
     add_files_of_command({named.command.line, named.command.directory}, paths);
@@ -192,6 +199,7 @@ std::set<std::string> named_files(const run::Scenario& data) {
 }  // namespace
 
 std::string project_of(const Scenario& scenario) {
+  const ProgramScope scope(scenario.inputs);
   std::vector<ChildCommand> commands;
   for (const NamedCommand& named : commands_of(scenario.data))
     commands.push_back({named.command.line, named.command.directory});
@@ -215,10 +223,11 @@ bool has_closed_environment(const Scenario& scenario) {
   return option_value(scenario, {"supervision", "closed_environment"}) != 0;
 }
 
-std::set<std::string> files_of_last_run(const Scenario& scenario) {
+std::set<std::string> files_of_run(const Scenario& scenario, const RunResult& run) {
+  const ProgramScope scope(scenario.inputs);
   const HostView& host = host_view();
-  std::set<std::string> paths = named_files(scenario.data);
-  paths.insert(guest::last_inputs().files.begin(), guest::last_inputs().files.end());
+  std::set<std::string> paths = named_files(scenario.data, run);
+  paths.insert(inputs_read_by(run).files.begin(), inputs_read_by(run).files.end());
   std::set<std::string> files;
   for (const std::string& path : paths) {
     std::optional<std::string> file = host.canonical(source_of_module(path));
@@ -230,11 +239,12 @@ std::set<std::string> files_of_last_run(const Scenario& scenario) {
 
 std::string digest_of_file(const std::string& path) { return facts_of_file(path).digest; }
 
-trace::Manifest manifest_of_last_run(const Scenario& scenario) {
+trace::Manifest manifest_of_run(const Scenario& scenario, const RunResult& run) {
+  const ProgramScope scope(scenario.inputs);
   trace::Manifest manifest;
   const std::string project = project_of(scenario);
-  add_files(scenario, project, manifest);
-  for (const auto& [role, digest] : guest::last_inputs().images) {
+  add_files(scenario, run, project, manifest);
+  for (const auto& [role, digest] : inputs_read_by(run).images) {
     trace::Manifest::File& line = *manifest.add_image();
     line.set_name(role);
     line.set_digest(digest);
@@ -242,7 +252,7 @@ trace::Manifest manifest_of_last_run(const Scenario& scenario) {
   add_variables(scenario, project, manifest);
   if (!has_closed_environment(scenario)) {
     manifest.set_folder(short_digest(hash_bytes(project)).substr(0, 4));
-    if (const uint64_t hash = hash_of_attributes(project))
+    if (const uint64_t hash = hash_of_attributes(run, project))
       manifest.set_attributes(short_digest(hash).substr(0, 4));
   }
   const guest::MachineFacts machine = guest::facts_of_machine();

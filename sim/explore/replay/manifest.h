@@ -1,7 +1,7 @@
 // Manifests: what a run of users' programs has taken from its machine (sim/trace/trace.proto).
 //
 //   const RunResult result = replay(runner, reproducer);
-//   const Differences found = compare_with_last_run(reproducer.manifest, reproducer.scenario);
+//   const Differences found = differences_from(reproducer.manifest, reproducer.scenario, result);
 //
 // differences.h compares, and variables.h restores.
 #pragma once
@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "sim/run/scenario.h"
+#include "sim/run/verdict.h"
 #include "sim/trace/trace.pb.h"
 
 namespace seedbed {
@@ -22,15 +23,15 @@ std::string project_of(const Scenario& scenario);
 std::vector<std::string> supervision_texts(const Scenario& scenario, const char* field);
 bool has_closed_environment(const Scenario& scenario);
 
-// The canonical paths of the files that the last run has read, and of those that the scenario
+// The canonical paths of the files that `run` has read, and of those that the scenario
 // names. No run sees what a checker or a shared object reads.
-std::set<std::string> files_of_last_run(const Scenario& scenario);
+std::set<std::string> files_of_run(const Scenario& scenario, const RunResult& run);
 
 // Of a file of host_view(). Empty if it is absent or secret. Digests are cached in this process.
 std::string digest_of_file(const std::string& path);
 
-// The run that ended last in this process must be one of `scenario`, which has users' programs.
-trace::Manifest manifest_of_last_run(const Scenario& scenario);
+// `run` is one of `scenario`, which has users' programs.
+trace::Manifest manifest_of_run(const Scenario& scenario, const RunResult& run);
 // The block of a reproducer's text, with a line for each entry.
 std::string to_text(const trace::Manifest& manifest);
 

@@ -42,13 +42,14 @@ std::string file_of_site(const std::string& site, const std::set<std::string>& f
 
 }  // namespace
 
-void add_sites_of_stalls(Reproducer& reproducer) {
+void add_sites_of_stalls(Reproducer& reproducer, const RunResult& result) {
   std::set<std::string> sites;
   for (const run::ChosenFault& choice : reproducer.script.choice())
     sites.insert(site_in_scope(choice));
   sites.erase("");
   if (sites.empty() || sites.size() > kMaxNamedSites) return;
-  const std::set<std::string> files = files_of_last_run(reproducer.scenario);
+  const std::set<std::string> files = files_of_run(reproducer.scenario, result);
+  const ProgramScope of_files(reproducer.scenario.inputs);
   for (const std::string& site : sites) {
     const std::string file = file_of_site(site, files);
     const auto source =
@@ -64,9 +65,11 @@ void add_sites_of_stalls(Reproducer& reproducer) {
 }
 
 std::vector<run::Script> scripts_with_moved_stalls(const Reproducer& reproducer,
-                                                   const run::Script& script) {
+                                                   const run::Script& script,
+                                                   const RunResult& result) {
   if (reproducer.manifest.stall().empty()) return {};
-  const std::set<std::string> files = files_of_last_run(reproducer.scenario);
+  const std::set<std::string> files = files_of_run(reproducer.scenario, result);
+  const ProgramScope of_files(reproducer.scenario.inputs);
   std::map<std::string, std::vector<uint64_t>> candidates;  // by the recorded site
   size_t count = 0;
   for (const trace::Manifest::Stall& stall : reproducer.manifest.stall()) {

@@ -245,6 +245,7 @@ NearbySchedules::NearbySchedules(const Reproducer& reproducer, const Scenario& p
   // The recorded scenario also has the changes of the shrinker and the explorer.
   if (is_changed) recorded_.scenario = whole_;
   copy_directories(whole_.data, recorded_.scenario.data);
+  recorded_.scenario.inputs = whole_.inputs;
   run::Script& script = recorded_.script;
   if (const NodeRenaming renaming(reproducer, recorded_.scenario); !renaming.is_identity()) {
     script.clear_kept();

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <optional>
 #include <system_error>
 #include <vector>
 
@@ -55,6 +56,16 @@ void change_directories(run::Scenario& data, const Function& change) {
   }
   for (run::CheckerProgram& checker : *data.mutable_checker())
     checker.set_directory(change(checker.directory()));
+}
+
+template <class Function>
+void change_paths_of_origin(ScenarioOrigin& origin, const Function& change) {
+  if (!origin.file.empty()) origin.file = change(origin.file);
+  for (std::string& setting : origin.settings) {
+    const std::string field = setting.substr(0, setting.find('=') + 1);
+    if (field == "directory=" || field.ends_with(".directory="))
+      setting = field + change(setting.substr(field.size()));
+  }
 }
 
 // Replaces `folder` in the commands and variables. Returns true if one has changed.
@@ -127,13 +138,7 @@ void move_start_of_paths(Reproducer& reproducer, const PathStarts& starts) {
     const std::string directory = moved(before);
     return directory == "." ? "" : directory;
   });
-  ScenarioOrigin& origin = reproducer.origin;
-  if (!origin.file.empty()) origin.file = moved(origin.file);
-  for (std::string& setting : origin.settings) {
-    const std::string field = setting.substr(0, setting.find('=') + 1);
-    if (field == "directory=" || field.ends_with(".directory="))
-      setting = field + moved(setting.substr(field.size()));
-  }
+  change_paths_of_origin(reproducer.origin, moved);
 }
 
 // The relative paths that show where the programs are. Not every word of a command is a file.
@@ -148,8 +153,10 @@ Landmarks landmarks_of(const Reproducer& reproducer) {
   for (const NamedCommand& named : commands_of(data)) {
     const fs::path directory = named.command.directory;
     marks.folders.push_back(directory);
-    for (const std::string& word : words_of({.line = named.command.line, .directory = ""}))
-      marks.files.push_back(directory / word);
+    std::vector<std::string> words = words_of({.line = named.command.line, .directory = ""});
+    // A program without a slash comes from the PATH.
+    if (!words.empty() && words.front().find('/') == std::string::npos) words.erase(words.begin());
+    for (const std::string& word : words) marks.files.push_back(directory / word);
   }
   for (const run::Role& role : data.role()) {
     for (const run::RoleFile& file : role.file())
@@ -201,6 +208,29 @@ std::vector<fs::path> possible_starts(const explore::ProgramFolder* folder,
   }
   starts.push_back(physical_path(here / way));
   return starts;
+}
+
+// Where the project of a packed reproducer was, and where it is here: the nearest folder that has
+// files of its manifest. Nothing if no folder has one.
+std::optional<PathStarts> checkout_of_packed(const Reproducer& packed, const std::string& file) {
+  std::vector<fs::path> starts = possible_starts(nullptr, file);
+  starts.erase(starts.begin());  // the working directory is also the last
+  const fs::path directory = packed.scenario.data.directory();
+  std::optional<PathStarts> best;
+  ptrdiff_t most = 0;
+  for (const fs::path& start : starts) {
+    for (fs::path root = directory; root.has_relative_path(); root = root.parent_path()) {
+      const fs::path moved = start / directory.lexically_relative(root);
+      const ptrdiff_t found =
+          std::ranges::count_if(packed.manifest.project(), [&](const auto& one) {
+            std::error_code ignored;
+            return fs::is_regular_file(moved / one.name(), ignored);
+          });
+      if (found > std::exchange(most, std::max(most, found))) best = {root, start};
+    }
+    if (best) break;
+  }
+  return best;
 }
 
 }  // namespace
@@ -260,8 +290,26 @@ std::string way_from_file(const std::string& file, const std::string& target) {
   return way_to(fs::absolute(target), physical_path(fs::path(file).parent_path()));
 }
 
-void make_directories_absolute(run::Scenario& data) {
-  change_directories(data, [](const std::string& path) { return physical_path(path).string(); });
+void make_paths_absolute(Reproducer& reproducer) {
+  const auto absolute = [](const std::string& path) { return physical_path(path).string(); };
+  change_directories(reproducer.scenario.data, absolute);
+  change_paths_of_origin(reproducer.origin, absolute);
+}
+
+void move_into_checkout(Reproducer& packed, const std::string& file) {
+  const std::optional<PathStarts> checkout = checkout_of_packed(packed, file);
+  if (!checkout) return;
+  // What lies outside of the project, such as a ready scenario, has not moved along.
+  const auto moved = [&](const std::string& path) {
+    const fs::path here =
+        physical_path(checkout->after / fs::path(path).lexically_relative(checkout->before));
+    std::error_code ignored;
+    return lies_in(path, checkout->before.native()) || fs::exists(here, ignored) ? here.string()
+                                                                                 : path;
+  };
+  change_directories(packed.scenario.data, moved);
+  change_paths_of_origin(packed.origin, moved);
+  replace_in_commands(packed.scenario.data, checkout->before.native(), checkout->after.native());
 }
 
 void copy_directories(const run::Scenario& from, run::Scenario& to) {

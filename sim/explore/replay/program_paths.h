@@ -25,8 +25,12 @@ void start_paths_here(Reproducer& reproducer, const explore::ProgramFolder* fold
 // The way from the folder of `file` to `target`.
 std::string way_from_file(const std::string& file, const std::string& target);
 
-// Makes the directory of each program absolute.
-void make_directories_absolute(run::Scenario& data);
+// Makes the directory of each program absolute, and the scenario's file, as a bundle needs them.
+void make_paths_absolute(Reproducer& reproducer);
+
+// The inverse: moves those paths to the checkout around `file` or the working directory. They stay
+// if neither has a file of the project.
+void move_into_checkout(Reproducer& packed, const std::string& file);
 
 // Gives each program of `to` the directory that the program at the same position has in `from`.
 void copy_directories(const run::Scenario& from, run::Scenario& to);

@@ -10,6 +10,7 @@
 #include "sim/child/secrets/secrets.h"
 #include "sim/explore/expectation.h"
 #include "sim/explore/replay/byte_comparison.h"
+#include "sim/explore/replay/failure_identity.h"
 #include "sim/explore/replay/limit_endings.h"
 #include "sim/explore/replay/moved_stalls.h"
 #include "sim/explore/replay/nearby_schedules.h"
@@ -40,7 +41,7 @@ bool is_failure(const RunResult& run, const NearbySchedule& schedule,
                 const Reproducer& reproducer) {
   if (run.verdict == Verdict::kPass || run.verdict == Verdict::kInconclusive) return false;
   const bool is_accepted = is_expected(schedule.scenario, run.verdict);
-  if (shows_recorded_bug(run, reproducer))
+  if (diagnosis_of_recorded_check(run, reproducer) != nullptr)
     return !is_accepted || run.verdict != Verdict::kExpectedWeakness;
   if (is_accepted) return false;
   if (run.verdict == Verdict::kLiveness) return schedule.promises_progress;
@@ -49,13 +50,20 @@ bool is_failure(const RunResult& run, const NearbySchedule& schedule,
   return !is_shrunk || is_breakdown(run.reason_check);
 }
 
-std::string describe_failure(const RunResult& run, const Reproducer& reproducer) {
+// `then` is the reproducer with the present scenario. Blocks.
+void describe_failure(Runner& runner, const Reproducer& then, RegressionResult& result) {
+  const RunResult& run = result.run;
+  const bool is_alike = shows_recorded_bug(run, then);
+  result.is_other_failure = !is_alike || fails_without_its_faults(runner, then, run);
   const bool never_worked =
       is_breakdown(run.reason_check) && run.operations.ok == 0 && !had_faults(run);
-  const std::string_view what = shows_recorded_bug(run, reproducer) ? "is back"
-                                : never_worked                      ? "cannot run"
-                                                                    : "fails";
-  return fmt::format("{}: {} {}: {}", what, to_string(run.verdict), run.reason_check, run.reason);
+  const std::string_view what = !result.is_other_failure ? "is back"
+                                : never_worked           ? "cannot run"
+                                : is_alike
+                                    ? "fails in another way, also without its stalls and faults"
+                                    : "fails in another way";
+  result.what =
+      fmt::format("{}: {} {}: {}", what, to_string(run.verdict), run.reason_check, run.reason);
 }
 
 // What the runs without a failure have tested.
@@ -134,7 +142,6 @@ class RegressionEvidence {
 void note_failure(const Runner& runner, const NearbySchedule& schedule,
                   const Reproducer& reproducer, const RegressionOptions& options,
                   RegressionResult& result) {
-  result.what = describe_failure(result.run, reproducer);
   for (const CheckResult& check : result.run.checks) {
     if (check.name == result.run.reason_check) result.broken = check;
   }
@@ -155,9 +162,11 @@ bool shows_recorded_bug(const RunResult& run, const Reproducer& reproducer) {
   if (run.verdict == Verdict::kPass || run.verdict == Verdict::kInconclusive) return false;
   if (!is_breakdown(run.reason_check)) return shows(run, reproducer);
   const Diagnosis& recorded = reproducer.diagnosis;
-  return run.reason_check == reproducer.check && run.diagnosis.cause == recorded.cause &&
-         end_without_digits(masked(run.diagnosis.output)) ==
-             end_without_digits(masked(recorded.output));
+  if (run.reason_check != reproducer.check || !shows(run, reproducer)) return false;
+  // Up to 0.5.0, only the last words of a program were recorded of its crash.
+  const bool is_older = recorded.process_end.empty() && !run.diagnosis.process_end.empty();
+  return !is_older || end_without_digits(masked(run.diagnosis.output)) ==
+                          end_without_digits(masked(recorded.output));
 }
 
 RegressionResult check_program_regression(Runner& runner, const Reproducer& reproducer,
@@ -179,7 +188,7 @@ RegressionResult check_program_regression(Runner& runner, const Reproducer& repr
   const uint32_t limit = result.changed ? std::max(options.nearby, 1u) : 0;
   std::vector<run::Script> moved;
   if (result.changed && !is_failure(run, schedule, reproducer))
-    moved = scripts_with_moved_stalls(reproducer, schedule.script);
+    moved = scripts_with_moved_stalls(reproducer, schedule.script, run);
   while (true) {
     if (options.interrupted && options.interrupted()) {
       result.inconclusive = true;
@@ -189,6 +198,10 @@ RegressionResult check_program_regression(Runner& runner, const Reproducer& repr
     if (is_failure(run, schedule, reproducer)) {
       result.run = std::move(run);
       note_failure(runner, schedule, reproducer, options, result);
+      Reproducer then = reproducer;
+      then.scenario = schedules.recorded().scenario;
+      then.script = schedules.recorded().script;
+      describe_failure(runner, then, result);
       if (result.scenario_changed) result.failing->origin.hash = hash;
       return result;
     }

@@ -12,6 +12,7 @@
 #include "sim/core/hash.h"
 #include "sim/core/strings.h"
 #include "sim/explore/replay/manifest.h"
+#include "sim/run/roles/scenario_inputs.h"
 
 namespace seedbed {
 namespace {
@@ -99,9 +100,10 @@ std::map<std::string, std::string> variables_in(const trace::Manifest& manifest)
   return variables;
 }
 
-std::vector<std::string> restore_variables(const trace::Manifest& manifest,
-                                           const Scenario& scenario) {
-  HostView& host = host_view();
+std::vector<std::string> give_recorded_variables(const trace::Manifest& manifest,
+                                                 Scenario& scenario) {
+  const ProgramScope scope(scenario.inputs);
+  const HostView& host = host_view();
   if (manifest.kernel().empty() || host.is_packed()) return {};
   const std::map<std::string, std::string> recorded = variables_in(manifest);
   const std::string project = project_of(scenario);
@@ -120,7 +122,10 @@ std::vector<std::string> restore_variables(const trace::Manifest& manifest,
     variables[name] = value;
     changed.push_back(name);
   }
-  host.given_variables = std::move(variables);
+  if (changed.empty()) return changed;
+  const auto restored = std::make_shared<HostView>(host);
+  restored->given_variables = std::move(variables);
+  use_host(restored, own_inputs(scenario));
   std::ranges::sort(changed);
   return changed;
 }

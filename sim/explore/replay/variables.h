@@ -20,9 +20,9 @@ void add_variables(const Scenario& scenario, const std::string& project, trace::
 // By name: what the manifest has of the value. That is empty for a secret.
 std::map<std::string, std::string> variables_in(const trace::Manifest& manifest);
 
-// Gives the programs of all later runs the harmless variables of `manifest`. Returns the names of
-// those that have changed.
-std::vector<std::string> restore_variables(const trace::Manifest& manifest,
-                                           const Scenario& scenario);
+// Gives the programs of `scenario` the harmless variables of `manifest`. Returns the names of those
+// that have changed. A bundle has its own, which stay.
+std::vector<std::string> give_recorded_variables(const trace::Manifest& manifest,
+                                                 Scenario& scenario);
 
 }  // namespace seedbed

@@ -39,6 +39,7 @@ struct RegressionResult {
   std::vector<std::string> gaps{};
   // `run` has the recorded schedule, with its stalls at the sites that their lines have now.
   bool has_moved_stalls = false;
+  bool is_other_failure = false;  // `failing` does not show the recorded bug
 };
 
 struct RegressionOptions {

@@ -15,6 +15,7 @@
 #include "sim/core/check.h"
 #include "sim/core/hash.h"
 #include "sim/explore/replay/byte_comparison.h"
+#include "sim/explore/replay/failure_identity.h"
 #include "sim/explore/replay/manifest.h"
 #include "sim/explore/replay/program_paths.h"
 #include "sim/explore/replay/recorded_rules.h"
@@ -127,16 +128,19 @@ void write_origin(const ScenarioOrigin& origin, explore::Reproducer& head) {
   if (origin.file.empty() && origin.hash == 0) return;
   explore::Origin& written = *head.mutable_origin();
   written.set_file(origin.file);
+  if (origin.build != nullptr) *written.mutable_build() = *origin.build;
   written.set_by_name(origin.by_name);
   written.mutable_set()->Assign(origin.settings.begin(), origin.settings.end());
   if (origin.hash != 0) written.set_hash(fmt::format("{:#018x}", origin.hash));
 }
 
 ScenarioOrigin read_origin(const explore::Origin& origin, std::string_view place) {
-  return {.file = origin.file(),
-          .by_name = origin.by_name(),
-          .settings = {origin.set().begin(), origin.set().end()},
-          .hash = hash_from(origin.hash(), place, "origin.hash")};
+  return {
+      .file = origin.file(),
+      .by_name = origin.by_name(),
+      .settings = {origin.set().begin(), origin.set().end()},
+      .hash = hash_from(origin.hash(), place, "origin.hash"),
+      .build = origin.has_build() ? std::make_shared<explore::TestBuild>(origin.build()) : nullptr};
 }
 
 // Of the script and the scenario in the text of a reproducer, without their white space.
@@ -189,13 +193,8 @@ uint64_t hash_of_scenario(const Scenario& scenario) {
 Reproducer record(Runner& runner, const Scenario& scenario, uint64_t seed,
                   std::string_view revision, RunResult* result) {
   const RunResult recorded = runner.run(scenario, seed, {.log_choices = true});
-  Reproducer reproducer{
-      .scenario = resolve(scenario, seed), .seed = seed, .script = runner.script()};
-  note_result(reproducer, recorded, revision);
-  note_output(reproducer, recorded);
-  if (subject_of(scenario).is_users_code) reproducer.origin.hash = hash_of_scenario(scenario);
   if (result != nullptr) *result = recorded;
-  return reproducer;
+  return recording_of(runner, scenario, recorded, revision);
 }
 
 RunResult replay(Runner& runner, const Reproducer& reproducer, RunOptions options) {
@@ -205,12 +204,8 @@ RunResult replay(Runner& runner, const Reproducer& reproducer, RunOptions option
 
 bool shows(const RunResult& result, const Reproducer& reproducer) {
   if (reproducer.check.empty()) return to_string(result.verdict) == reproducer.verdict;
-  if (result.reason_check == reproducer.check && to_string(result.verdict) == reproducer.verdict) {
-    return true;
-  }
-  return std::any_of(result.checks.begin(), result.checks.end(), [&](const CheckResult& check) {
-    return check.name == reproducer.check && to_string(check.status) == reproducer.verdict;
-  });
+  const Diagnosis* const found = diagnosis_of_recorded_check(result, reproducer);
+  return found != nullptr && has_recorded_identity(*found, reproducer);
 }
 
 void note_result(Reproducer& reproducer, const RunResult& result, std::string_view revision) {

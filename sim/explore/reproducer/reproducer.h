@@ -7,6 +7,7 @@
 //   if (!result.stale.empty()) ...                                    // lines that match nothing
 #pragma once
 
+#include <memory>
 #include <span>
 #include <string>
 #include <string_view>
@@ -17,12 +18,17 @@
 
 namespace seedbed {
 
+namespace explore {
+class TestBuild;
+}
+
 // How the user chose a scenario with programs, so that its present version can be loaded.
 struct ScenarioOrigin {
   std::string file{};                   // empty if it is unknown, or if `by_name`
   bool by_name = false;                 // the scenario's name finds it from any directory
   std::vector<std::string> settings{};  // for set_fields()
   uint64_t hash = 0;                    // hash_of_scenario(); 0: it and `settings` are unknown
+  std::shared_ptr<const explore::TestBuild> build{};  // internal: null unless a suite built it
 };
 
 // Of a scenario that is not resolved. It does not depend on directories, and is never 0.

@@ -6,6 +6,7 @@
 
 #include "sim/core/arena/arena.h"
 #include "sim/core/hash.h"
+#include "sim/explore/replay/failure_identity.h"
 #include "sim/explore/stored_diagnosis.h"
 #include "sim/run/branch/variant_runner.h"
 #include "sim/run/plan/subject.h"
@@ -128,7 +129,8 @@ explore::ShrinkOutcome run_shrink_trial(Runner& runner, const Reproducer& origin
   outcome.set_verdict(std::string(to_string(result.verdict)));
   outcome.set_shows_failure(shows(result, original));
   outcome.set_message(result.reason);
-  store(result.diagnosis, outcome.mutable_diagnosis());
+  const Diagnosis* const of_check = diagnosis_of_recorded_check(result, original);
+  store(of_check != nullptr ? *of_check : result.diagnosis, outcome.mutable_diagnosis());
   outcome.set_trace_hash(result.trace_hash);
   outcome.set_events(result.events);
   outcome.mutable_story()->Assign(witness.story().begin(), witness.story().end());

@@ -68,7 +68,9 @@ std::optional<Reproducer> find_small_run(const Scenario& scenario, uint64_t seed
                                          const RunResult& result, uint64_t events) {
   const std::string text = in_child([&] { return search(scenario, seed, result, events); });
   if (text.empty()) return std::nullopt;
-  return parse_reproducer(text, "the small run", std::span(scenario.protocol, 1));
+  Reproducer small = parse_reproducer(text, "the small run", std::span(scenario.protocol, 1));
+  small.scenario.inputs = scenario.inputs;
+  return small;
 }
 
 }  // namespace seedbed

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "sim/child/host/program_inputs.h"
 #include "sim/core/check.h"
 #include "sim/core/hash.h"
 #include "sim/guest/signals.h"
@@ -46,7 +47,7 @@ std::vector<Family> common_families() {
 }
 
 void Kernel::log_call(Thread& thread, int64_t result) {
-  if (Strace* const strace = Strace::active()) strace->end_call(*this, thread, result);
+  if (Strace* const strace = ProgramScope::inputs().strace) strace->end_call(*this, thread, result);
   if (!thread.logged) return;
   thread.logged->received = mix(thread.logged->received, static_cast<uint64_t>(result));
   options.log->add(*std::exchange(thread.logged, std::nullopt));
@@ -65,7 +66,7 @@ void handle_call(Kernel& kernel, Thread& thread) {
                      .thread = thread.id,
                      .call = static_cast<int32_t>(call.raw.number)};
   }
-  Strace* const strace = Strace::active();
+  Strace* const strace = ProgramScope::inputs().strace;
   if (strace != nullptr) strace->begin_call(kernel, thread);
   if (const Outcome result = call.dispatch()) {
     kernel.finish_call(thread, *result);

@@ -44,11 +44,7 @@ std::span<bool> as_block_flags(std::span<char> bytes) {
 BlockCollector::BlockCollector(std::vector<BinaryPattern> patterns)
     : patterns_(std::move(patterns)),
       is_incomplete_(
-          records_.find_or_add({kIncompleteRecord}, [] { return std::string(1, '\0'); }).front()) {
-  active = this;
-}
-
-BlockCollector::~BlockCollector() { active = nullptr; }
+          records_.find_or_add({kIncompleteRecord}, [] { return std::string(1, '\0'); }).front()) {}
 
 bool BlockCollector::includes(const std::string& path, bool is_interpreter) const {
   if (patterns_.empty()) return !is_interpreter && is_covered_by_default(path);
@@ -96,7 +92,6 @@ std::string BlockCollector::restore(std::span<const char> content) {
 }
 
 CollectedBlocks BlockCollector::finish() {
-  active = nullptr;
   CollectedBlocks collected{.is_incomplete = is_incomplete_ != 0};
   const SharedRecords::Records& records = records_.all();
   for (const auto& [key, value] : records) {

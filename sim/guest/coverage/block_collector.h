@@ -2,6 +2,7 @@
 // forks. A block counts as soon as it begins, so a worker that is killed loses nothing.
 //
 //   BlockCollector collector({});
+//   own_inputs(options.scenarios[0]).block_watcher = &collector;
 //   run_campaign(options);
 //   for (const WatchedBinary& binary : collector.finish().binaries) coverage_of(binary);
 #pragma once
@@ -36,15 +37,14 @@ struct CollectedBlocks {
 
 class BlockCollector final : public BlockWatcher {
  public:
-  // Becomes the active watcher, for the binaries that match one of `patterns`, or without any for
+  // Watches the binaries that match one of `patterns`, or without any for
   // the default ones. Throws std::system_error.
   explicit BlockCollector(std::vector<BinaryPattern> patterns);
-  ~BlockCollector() override;
 
   std::span<bool> reached_sites(const std::string& path, const std::string& host_path) override;
   void note_unsupervised(const std::string& command) override;
 
-  // Stops watching. Throws std::system_error.
+  // Call it after the runs. Throws std::system_error.
   CollectedBlocks finish();
 
  private:

@@ -1,4 +1,4 @@
-// BlockWatcher: learns which basic blocks the supervised programs of this process execute. A run is
+// BlockWatcher: learns which basic blocks the supervised programs of a run execute. A run is
 // the same with a watcher and without.
 #pragma once
 
@@ -18,9 +18,6 @@ class BlockWatcher {
   virtual std::span<bool> reached_sites(const std::string& path, const std::string& host_path) = 0;
   // A node runs `command` without the supervisor, so its blocks are not seen.
   virtual void note_unsupervised(const std::string& /*command*/) {}
-
-  // Applies to the nodes that start while it is set.
-  static inline BlockWatcher* active = nullptr;  // NOLINT(readability-identifier-naming)
 };
 
 }  // namespace seedbed::guest

@@ -1,11 +1,13 @@
-// DiskCallers: while one exists, the supervisor takes the call stack of each disk operation of a
+// DiskCallers: in a run that has one, the supervisor takes the call stack of each disk operation of a
 // program. A run is the same with it and without.
 //
 //   DiskCallers callers;
+//   own_inputs(scenario).disk_callers = &callers;
 //   if (event.kind == EventKind::kDiskSubmit) stacks.insert(callers.take().stack);
 #pragma once
 
 #include <cstdint>
+#include <utility>
 
 #include "sim/guest/data/storage.h"
 
@@ -21,13 +23,8 @@ struct DiskCaller {
 
 class DiskCallers {
  public:
-  DiskCallers();
-  ~DiskCallers();
-  DiskCallers(const DiskCallers&) = delete;
-  DiskCallers& operator=(const DiskCallers&) = delete;
-
   // The caller of the operation that is being submitted. It has no stack unless it is a program.
-  DiskCaller take();
+  DiskCaller take() { return std::exchange(submitted_, {}); }
 
   // --- For the supervisor. Without an object, these return 0 and do nothing. ---
 
@@ -35,7 +32,6 @@ class DiskCallers {
   static void note_submission(DiskCaller caller);
 
  private:
-  static inline DiskCallers* active_ = nullptr;
   DiskCaller submitted_;
 };
 

@@ -4,6 +4,7 @@
 
 #include "sim/child/host/project.h"
 #include "sim/child/host_limits.h"
+#include "sim/child/inspection.h"
 #include "sim/guest/call_log.h"
 #include "sim/guest/root/packed_host.h"
 #include "sim/guest/trace/tracee.h"
@@ -47,8 +48,11 @@ Location on_host(Location location) {
 
 void list_on_host(const std::string& directory, std::map<std::string, mode_t>& listing) {
   if (const PackedHost* const packed = PackedHost::for_path(directory)) {
-    if (!packed->listed.contains(directory)) packed->unknown_paths.insert(path_in(directory, "*"));
-    return list_packed(packed->files, directory, listing);
+    list_packed(packed->files, directory, listing);
+    if (packed->listed.contains(directory)) return;
+    packed->unknown_paths.insert(path_in(directory, "*"));
+    // The user's own command gets the further entries from this machine.
+    if (!Inspection::holds_run() || !S_ISDIR(view_of_machine().mode_of(directory))) return;
   }
   host_view().note(directory, HostUse::kEntries);
   std::error_code error;

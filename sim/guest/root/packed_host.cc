@@ -3,6 +3,7 @@
 #include <filesystem>
 
 #include "sim/child/inspection.h"
+#include "sim/core/hash.h"
 #include "sim/guest/file_tree.h"
 
 namespace seedbed::guest {
@@ -64,6 +65,12 @@ std::vector<std::string> PackedHost::names_in(const std::string& folder, size_t 
   names.reserve(listing.size());
   for (const auto& [name, type] : listing) names.push_back(name);
   return names;
+}
+
+uint64_t PackedHost::key_of_files() const {
+  uint64_t key = 0;
+  for (const auto& [path, file] : files) key = hash_bytes(file.content, hash_bytes(path, key));
+  return key;
 }
 
 void PackedHost::locate(const std::string& path, Location& location) const {

@@ -1,7 +1,7 @@
 // PackedHost: the files and variables of another machine, as a bundle has stored them. They replace
 // this machine's, also below the mounts of a container image. Only /dev stays the real one.
 //
-//   replace_host_view(packed);
+//   use_host(packed, own_inputs(scenario));
 //   tree.resolve("/usr/bin/python3", Follow::kYes, {}).host_path()   // a file in the cache
 #pragma once
 
@@ -27,7 +27,7 @@ struct PackedProgram {
   std::string loader_content = {};
 };
 
-class PackedHost final : public HostView {
+class PackedHost : public HostView {
  public:
   std::optional<std::string> canonical(const std::string& path) const override;
   mode_t mode_of(const std::string& path) const override;
@@ -35,6 +35,7 @@ class PackedHost final : public HostView {
   std::string content_of(const std::string& path) const override;
   std::vector<std::string> names_in(const std::string& folder, size_t limit,
                                     std::error_code& error) const override;
+  uint64_t key_of_files() const override;
   bool is_packed() const override { return true; }
 
   // Null unless the present view is a bundle that decides about `path`, whose folder is canonical.

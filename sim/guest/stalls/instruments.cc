@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "sim/child/host/program_inputs.h"
 #include "sim/core/check.h"
 #include "sim/core/hash.h"
 #include "sim/guest/code/next_instruction.h"
@@ -41,12 +42,15 @@ int64_t visits_before_rest(const Breakpoints::StallSite& site, int64_t credit) {
 
 std::shared_ptr<Instruments> Instruments::make(Kernel& kernel) {
   const StallPlan plan = StallExperiment::plan_instead_of(kernel.port->stall_plan());
-  if (plan.kinds == 0 && BlockWatcher::active == nullptr) return nullptr;
+  if (plan.kinds == 0 && ProgramScope::inputs().block_watcher == nullptr) return nullptr;
   return std::make_shared<Instruments>(kernel, plan);
 }
 
 Instruments::Instruments(Kernel& kernel, const StallPlan& plan)
-    : kernel_(kernel), stalls_(kernel, plan), watcher_(BlockWatcher::active), credit_(kMaxCredit) {}
+    : kernel_(kernel),
+      stalls_(kernel, plan),
+      watcher_(ProgramScope::inputs().block_watcher),
+      credit_(kMaxCredit) {}
 
 void Instruments::report_once(const std::string& detail) {
   if (reported_.insert(detail).second) kernel_.port->report(Limitation::kBreakpoints, detail);

@@ -2,14 +2,12 @@
 
 #include <algorithm>
 
-#include "sim/core/check.h"
+#include "sim/child/host/program_inputs.h"
 #include "sim/guest/code/runtime_files.h"
 #include "sim/guest/kernel.h"
 
 namespace seedbed::guest {
 namespace {
-
-StallExperiment* active_stall_experiment = nullptr;
 
 // A wait that has more than half of the interval left has begun again.
 Duration switch_interval_behind(const Kernel& kernel, const Thread& stalled) {
@@ -31,16 +29,8 @@ Duration switch_interval_behind(const Kernel& kernel, const Thread& stalled) {
 
 }  // namespace
 
-StallExperiment::StallExperiment(const AddedStall& added, bool has_more_places)
-    : added_(added), has_more_places_(has_more_places) {
-  CHECK(active_stall_experiment == nullptr);
-  active_stall_experiment = this;
-}
-
-StallExperiment::~StallExperiment() { active_stall_experiment = nullptr; }
-
 StallPlan StallExperiment::plan_instead_of(StallPlan drawn) {
-  const StallExperiment* const self = active_stall_experiment;
+  const StallExperiment* const self = ProgramScope::inputs().stall_experiment;
   if (self == nullptr || !self->has_more_places_ || drawn.kinds == 0) return drawn;
   drawn.kinds |= StallPlan::kSync;
   drawn.one_place_in = 1;
@@ -59,7 +49,7 @@ Duration StallExperiment::arrive(const Kernel& kernel, const Thread& thread) {
 }
 
 bool StallExperiment::holds(const Kernel& kernel, Thread& thread) {
-  StallExperiment* const self = active_stall_experiment;
+  StallExperiment* const self = ProgramScope::inputs().stall_experiment;
   if (self == nullptr) return false;
   const Duration added = self->arrive(kernel, thread);
   std::erase_if(self->unfinished_, [&](size_t position) {
@@ -74,7 +64,7 @@ bool StallExperiment::holds(const Kernel& kernel, Thread& thread) {
 
 Duration StallExperiment::length_at(const Kernel& kernel, const std::string& point, uint64_t visit,
                                     Duration chosen) {
-  StallExperiment* const self = active_stall_experiment;
+  StallExperiment* const self = ProgramScope::inputs().stall_experiment;
   if (self == nullptr || kernel.current == nullptr) return chosen;
   const Duration added = self->arrive(kernel, *kernel.current);
   if (chosen > Duration::zero()) {

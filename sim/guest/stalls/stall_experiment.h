@@ -1,8 +1,8 @@
 // StallExperiment: lists the places at which the threads of a run could have stalled, and can add
-// a stall at one of them. It serves the runs of one node that are made while it exists, and only
-// one may exist at a time.
+// a stall at one of them. It serves one run of a single node.
 //
 //   StallExperiment experiment({.place = 412, .length = 5ms});
+//   own_inputs(reproducer.scenario).stall_experiment = &experiment;
 //   replay(runner, reproducer);
 //
 // A place is a visit of a point of the run's plan, or the moment at which a thread resumes. Places
@@ -44,15 +44,13 @@ class StallExperiment {
 
   // With `has_more_places`, the run also has the places that its plan has left out by chance, and
   // all those of the kind `sync`. Its hot sites then rest earlier, which may rename its stalls.
-  explicit StallExperiment(const AddedStall& added, bool has_more_places = false);
-  ~StallExperiment();
-  StallExperiment(const StallExperiment&) = delete;
-  StallExperiment& operator=(const StallExperiment&) = delete;
+  explicit StallExperiment(const AddedStall& added, bool has_more_places = false)
+      : added_(added), has_more_places_(has_more_places) {}
 
   const std::vector<Place>& places() const { return places_; }
   const std::vector<ChosenStall>& stalls() const { return stalls_; }
 
-  // --- For the supervisor. They do nothing while no experiment exists. ---
+  // --- For the supervisor. They do nothing in a run without an experiment. ---
 
   static StallPlan plan_instead_of(StallPlan drawn);
   // Returns true if `thread`, which is about to resume, is held instead.

@@ -12,8 +12,6 @@
 namespace seedbed::guest {
 namespace {
 
-Strace* active_strace = nullptr;
-
 // The supervisor's ticks interrupt a write to a full pipe, after which stdio would drop text.
 void write_despite_ticks(std::string_view text) {
   const ChildDoor door;
@@ -25,10 +23,6 @@ void write_despite_ticks(std::string_view text) {
 }
 
 }  // namespace
-
-Strace::Strace(std::string node) : node_(std::move(node)) { active_strace = this; }
-Strace* Strace::active() { return active_strace; }
-void Strace::stop() { active_strace = nullptr; }
 
 void Strace::begin_call(const Kernel& kernel, Thread& thread) {
   refusal_.clear();

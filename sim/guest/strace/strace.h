@@ -1,7 +1,8 @@
-// Strace: prints the system calls of one node to stderr, from its construction until a run ends.
-// It only reads the state of the programs, so no run depends on it. One may exist at a time.
+// Strace: prints the system calls of one node to stderr. It only reads the state of the
+// programs, so no run depends on it.
 //
 //   Strace strace("n1");
+//   own_inputs(scenario).strace = &strace;
 //   runner.run(scenario, seed);   //   0.000412 n1 [31007] close(3) = 0
 #pragma once
 
@@ -20,18 +21,11 @@ struct Thread;
 
 class Strace {
  public:
-  explicit Strace(std::string node);
-  ~Strace() { stop(); }
-  Strace(const Strace&) = delete;
-  Strace& operator=(const Strace&) = delete;
+  explicit Strace(std::string node) : node_(std::move(node)) {}
 
   bool has_printed() const { return has_printed_; }
 
   // --- For the supervisor ---
-
-  // Null if there is none, or after stop().
-  static Strace* active();
-  static void stop();
 
   // `clock` gives the time since the start of the run. No call is printed without it.
   void use_clock(std::function<Duration()> clock) { clock_ = std::move(clock); }

@@ -2,13 +2,18 @@
 // supervisor has refused it a call, so such a failure is no finding until a fault has fired.
 #include <fmt/format.h>
 
+#include <map>
 #include <sstream>
 
+#include "sim/check/compat/stored_sentence.h"
+#include "sim/check/payload.h"
 #include "sim/programs/checks/checks.h"
+#include "sim/programs/checks/crash_reports.h"
 #include "sim/programs/checks/records_view.h"
 #include "sim/programs/checks/refusals.h"
 #include "sim/run/roles/exec_names.h"
 #include "sim/run/roles/program_roles.h"
+#include "sim/world/log_line.pb.h"
 
 namespace seedbed::programs {
 namespace {
@@ -58,6 +63,9 @@ class ProgramRuns final : public RecordsCheck {
     refusals_.on_event(event);
     if (event.kind == EventKind::kChoice && event.name == exec_names::kThreads)
       threads_ = event.bytes;
+    if (event.kind == EventKind::kStart) logs_.erase(event.node);
+    if (const auto* const line = payload_as<world::LogLine>(event))
+      logs_[event.node].append(line->text() + '\n');
     if (const std::optional<Breakdown> breakdown = dialect_.read(event)) report(event, *breakdown);
   }
 
@@ -65,6 +73,20 @@ class ProgramRuns final : public RecordsCheck {
   bool runs_program(NodeId node) const {
     const Setup& setup = run().setup();
     return node <= setup.servers.back() || role_of(*setup.scenario, node) != nullptr;
+  }
+
+  Diagnosis diagnose(NodeId node, const Breakdown& breakdown) {
+    Diagnosis diagnosis{
+        .cause = breakdown.cause, .role = run().role(node), .output = breakdown.output};
+    if (breakdown.cause == Cause::kExit || breakdown.cause == Cause::kPanic)
+      diagnosis.process_end = process_end_in(breakdown.what);
+    if (diagnosis.process_end.empty()) return diagnosis;
+    read_crash_report(breakdown.output, diagnosis);
+    if (diagnosis.exception.empty() || !diagnosis.site.empty()) return diagnosis;
+    // The breakdown quotes only a few lines. The log has the frames, but also older errors.
+    Diagnosis logged = diagnosis;
+    read_crash_report(logs_[node].last(), logged);
+    return logged.exception == diagnosis.exception ? logged : diagnosis;
   }
 
   void report(const TraceEvent& event, const Breakdown& breakdown) {
@@ -84,8 +106,7 @@ class ProgramRuns final : public RecordsCheck {
     facts.push_back(end);
     std::string message =
         run().name_with_role(event.node) + predicate_of(breakdown, dialect_) + advice;
-    Diagnosis diagnosis{
-        .cause = breakdown.cause, .role = run().role(event.node), .output = breakdown.output};
+    Diagnosis diagnosis = diagnose(event.node, breakdown);
     if (!refused.empty()) {
       message = fmt::format("Seedbed does not support {}, which {} tried. Then {}",
                             list_refusals(refused), run().name(event.node), message);
@@ -102,7 +123,8 @@ class ProgramRuns final : public RecordsCheck {
   Dialect dialect_;
   BadOutputIs bad_output_;
   Refusals refusals_;
-  std::string threads_;  // of a deadlock
+  std::string threads_;                // of a deadlock
+  std::map<NodeId, OutputTail> logs_;  // since the start of each node
   bool fault_has_fired_ = false;
 };
 

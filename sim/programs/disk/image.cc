@@ -11,6 +11,7 @@
 
 #include "sim/child/host/closed_environment.h"
 #include "sim/child/host/host_view.h"
+#include "sim/child/host/program_inputs.h"
 #include "sim/child/variables.h"
 #include "sim/core/guard.h"
 #include "sim/core/hash.h"
@@ -116,7 +117,7 @@ guest::DataImage load_or_make_image(const ChildCommand& command, const guest::Gu
   const std::string surroundings = surroundings_of(command);
   const std::string key = key_of_image(command, node) + surroundings;
   // Coverage includes the command. With random addresses, its result may not repeat.
-  const bool is_cached = !surroundings.empty() && guest::BlockWatcher::active == nullptr &&
+  const bool is_cached = !surroundings.empty() && ProgramScope::inputs().block_watcher == nullptr &&
                          guest::support().fixes_addresses && !host_view().needs_supervisor();
   if (std::optional<guest::DataImage> stored =
           is_cached ? guest::load_data_image(key) : std::nullopt)
@@ -132,9 +133,10 @@ guest::DataImage load_or_make_image(const ChildCommand& command, const guest::Gu
 std::shared_ptr<const guest::DataImage> image_made_by(const ChildCommand& command,
                                                       const guest::GuestOptions& node) {
   // An image is a function of its key, so a run cannot tell whether an earlier one has made it.
-  static std::map<std::string, std::shared_ptr<const guest::DataImage>> images;
+  static std::map<std::pair<uint64_t, std::string>, std::shared_ptr<const guest::DataImage>> images;
   const ChildDoor door;
-  std::shared_ptr<const guest::DataImage>& image = images[key_of_image(command, node)];
+  std::shared_ptr<const guest::DataImage>& image =
+      images[{ProgramScope::inputs().host_key, key_of_image(command, node)}];
   try {
     if (image == nullptr || host_view().uses != nullptr)
       image = std::make_shared<const guest::DataImage>(load_or_make_image(command, node));

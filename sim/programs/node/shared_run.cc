@@ -5,10 +5,12 @@
 #include <cstdio>
 #include <utility>
 
+#include "sim/child/host/program_inputs.h"
 #include "sim/child/real_deadline.h"
 #include "sim/core/guard.h"
 #include "sim/fault/catalogue.h"
 #include "sim/programs/node/inspector.h"
+#include "sim/programs/node/supervision.h"
 #include "sim/run/roles/start_date.h"
 
 namespace seedbed::programs {
@@ -20,7 +22,7 @@ class StopAtDeadline final : public EventSink {
 
   void on_event(const TraceEvent& /*event*/) override {
     const ChildDoor door;  // for the real clock
-    if (scheduler_.end() == RunEnd::kRunning && RealDeadline::strike())
+    if (scheduler_.end() == RunEnd::kRunning && ProgramScope::inputs().deadline->strike())
       scheduler_.stop(RunEnd::kStopped);
   }
 
@@ -33,7 +35,7 @@ class StopAtDeadline final : public EventSink {
 SharedRun::SharedRun(Scheduler* scheduler, const Setup& setup, NodeOptions node_options)
     : options(std::move(node_options)),
       plan(plan_of(*setup.scenario, setup.options)),
-      programs(setup.views->get<guest::RunState>()),
+      programs(run_state_of(setup)),
       phase(setup.views->get<SetupPhase>(scheduler)),
       attempt(setup.views->get<Attempt>()),
       counts(setup.views->get<ProgramCounts>()),
@@ -45,9 +47,9 @@ SharedRun::SharedRun(Scheduler* scheduler, const Setup& setup, NodeOptions node_
   scheduler->stream().watch(*this);
   scheduler->stream().watch(orphans);
   looks->extend_run(*scheduler);
-  if (Inspection::active != nullptr && options.data)
-    inspector = std::make_shared<Inspector>(*scheduler, setup, *Inspection::active);
-  if (!RealDeadline::is_set()) return;
+  if (ProgramScope::inputs().inspection != nullptr && options.data)
+    inspector = std::make_shared<Inspector>(*scheduler, setup, *ProgramScope::inputs().inspection);
+  if (ProgramScope::inputs().deadline == nullptr) return;
   stop_at_deadline_ = std::make_unique<StopAtDeadline>(*scheduler);
   scheduler->stream().watch(*stop_at_deadline_);
 }

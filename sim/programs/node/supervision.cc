@@ -4,6 +4,7 @@
 
 #include "sim/child/host/closed_environment.h"
 #include "sim/child/host/host_view.h"
+#include "sim/child/host/program_inputs.h"
 #include "sim/child/host/project.h"
 #include "sim/core/guard.h"
 #include "sim/guest/file_tree.h"
@@ -12,6 +13,7 @@
 #include "sim/programs/node/world_port.h"
 #include "sim/programs/plan/rules_of.h"
 #include "sim/run/roles/program_roles.h"
+#include "sim/run/roles/scenario_inputs.h"
 #include "sim/run/roles/start_date.h"
 
 namespace seedbed::programs {
@@ -108,9 +110,15 @@ guest::GuestOptions guest_options(Env& env, const Supervision& settings, const S
   options.log = run.log();
   if (setup != nullptr) options.wall_time_at_start = start_of_wall_clock(*setup->scenario);
   options.finds_lock_cycles = settings.stall_percent() > 0;
-  if (guest::Strace* const strace = guest::Strace::active())
+  if (guest::Strace* const strace = ProgramScope::inputs().strace)
     strace->use_clock([&scheduler = env.scheduler()] { return scheduler.now() - kStart; });
   return options;
+}
+
+std::shared_ptr<guest::RunState> run_state_of(const Setup& setup) {
+  std::shared_ptr<guest::RunState> state = setup.views->get<guest::RunState>();
+  setup.views->get<ProgramResultsView>()->results = state->results();
+  return state;
 }
 
 }  // namespace seedbed::programs

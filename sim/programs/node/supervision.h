@@ -39,4 +39,7 @@ std::shared_ptr<const ClosedEnvironment> closed_environment_of(const Supervision
 guest::GuestOptions guest_options(Env& env, const Supervision& settings, const Setup* setup,
                                   guest::RunState& run, guest::GuestOptions options);
 
+// What the programs of the run share. Its results become those of the run.
+std::shared_ptr<guest::RunState> run_state_of(const Setup& setup);
+
 }  // namespace seedbed::programs

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cstdlib>
 
+#include "sim/child/host/program_inputs.h"
 #include "sim/child/runtimes.h"
 #include "sim/core/hash.h"
 #include "sim/core/stall_event.h"
@@ -62,7 +63,7 @@ size_t WorldPort::choose_thread(size_t runnable) {
 void WorldPort::report(guest::Limitation limitation, std::string_view detail) {
   const bool is_call = limitation == guest::Limitation::kUnsupportedCall ||
                        limitation == guest::Limitation::kRoutineCall;
-  if (guest::Strace* const strace = guest::Strace::active(); strace != nullptr && is_call)
+  if (guest::Strace* const strace = ProgramScope::inputs().strace; strace != nullptr && is_call)
     strace->mark_refusal(detail);
   limitations_.emplace_back(limitation, detail);
 }

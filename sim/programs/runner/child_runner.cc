@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/child/host/program_inputs.h"
 #include "sim/guest/coverage/block_watcher.h"
 
 namespace seedbed::programs {
@@ -10,7 +11,8 @@ namespace seedbed::programs {
 ChildRunner::ChildRunner(const ChildCommand& command, const ChildLimits& limits, bool real_time)
     : child_(Child::kept(command, limits)), real_time_(real_time) {
   if (child_ == nullptr) child_ = std::make_unique<Child>(command, limits);
-  if (auto* const watcher = guest::BlockWatcher::active) watcher->note_unsupervised(command.line);
+  if (auto* const watcher = ProgramScope::inputs().block_watcher)
+    watcher->note_unsupervised(command.line);
 }
 
 ChildRunner::~ChildRunner() {

@@ -85,6 +85,7 @@ SupervisedRunner::SupervisedRunner(Env& env, const RunnerOptions& options)
 SupervisedRunner::~SupervisedRunner() {
   // A file that the program has written may still be open in the process that forks its lives.
   if (!can_restart_ || in_step_ || !guest_->options().files->is_pristine()) return;
+  if (host_view().needs_supervisor()) return;
   try {
     offer_for_reuse();
   } catch (const std::runtime_error&) {

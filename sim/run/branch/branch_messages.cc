@@ -22,7 +22,8 @@ struct RecordedStep {
 // These name every member, so a new member stops the build until it is sent too.
 
 auto sent_members(RunResult& value) {
-  auto& [a, b, c, d, e, f, g, h, i, j, k, l, m, n, o, p, q, r, s, t, u, v, w] = value;
+  auto& [a, b, c, d, e, f, g, h, i, j, k, l, m, n, o, p, q, r, s, t, u, v, w, unsent_programs] =
+      value;
   return std::tie(a, b, c, d, e, f, g, h, i, j, k, l, m, n, o, p, q, r, s, t, u, v, w);
 }
 auto sent_members(CheckResult& value) {
@@ -46,8 +47,8 @@ auto sent_members(Gap& value) {
   return std::tie(a, b, c, d, e, f, g);
 }
 auto sent_members(Diagnosis& value) {
-  auto& [a, b, c, d] = value;
-  return std::tie(a, b, c, d);
+  auto& [a, b, c, d, e, f, g, h] = value;
+  return std::tie(a, b, c, d, e, f, g, h);
 }
 auto sent_members(Fact& value) {
   auto& [a, b, c, d] = value;

@@ -9,6 +9,7 @@
 #include "sim/run/attempts.h"
 #include "sim/run/plan/subject.h"
 #include "sim/run/roles/option_value.h"
+#include "sim/run/roles/scenario_inputs.h"
 #include "sim/run/simulation.h"
 
 namespace seedbed {
@@ -57,8 +58,9 @@ uint64_t first_seed_of_group(const Scenario& resolved, uint64_t seed) {
 }
 
 uint64_t key_of_start(const Scenario& resolved) {
-  return hash_bytes(resolved.data.SerializeAsString(),
-                    hash_bytes(resolved.options->SerializeAsString()));
+  return hash_bytes(
+      resolved.data.SerializeAsString(),
+      hash_bytes(resolved.options->SerializeAsString(), inputs_of(resolved).host_key));
 }
 
 CommandStart start_of(const Scenario& resolved, uint64_t seed, StackPool& stacks) {

@@ -5,7 +5,7 @@
 //   RunResult result = seeds.run(scenario, 7);
 //
 // The result is that of Runner::run(), except that it names any obstacle to a snapshot among its
-// probes. A run from a snapshot leaves no log of its calls and output in this process.
+// probes. A run from a snapshot has no RunResult::programs.
 #pragma once
 
 #include <cstddef>

@@ -9,9 +9,9 @@
 
 #include "sim/child/secrets/secrets.h"
 #include "sim/core/check.h"
+#include "sim/driver/files/output_file.h"
 #include "tools/cli/ci/annotations.h"
 #include "tools/cli/ci/sarif.h"
-#include "tools/cli/common/output_file.h"
 #include "tools/cli/common/verb.h"
 
 namespace seedbed {

@@ -11,10 +11,11 @@
 #include <span>
 #include <string>
 
+#include "sim/driver/driver_context.h"
+#include "sim/driver/load/scenario_files.h"
 #include "sim/run/protocol.h"
 #include "tools/cli/cli.h"
 #include "tools/cli/common/exit_code.h"
-#include "tools/cli/common/scenario_files.h"
 #include "tools/cli/common/terminal.h"
 
 // Defined by tools/cli/common/verb.h.
@@ -38,6 +39,8 @@ struct Context {
   }
   // Scenarios that are found by name. `replacement`, if given, is the only directory.
   ScenarioFiles scenario_files(const std::optional<std::string>& replacement) const;
+  // It refers to this object. Unless `is_quiet`, it shows progress on stderr.
+  DriverContext driver(bool is_quiet = false) const;
 };
 
 using Command = std::function<int()>;

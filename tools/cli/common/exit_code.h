@@ -2,6 +2,7 @@
 // internal, nondeterminism, finding, incomplete, inconclusive wins; an interrupt always shows.
 #pragma once
 
+#include <cstdint>
 #include <string_view>
 
 namespace seedbed {
@@ -25,5 +26,8 @@ struct Judgement;  // sim/explore/expectation.h
 
 // For one run.
 ExitCode exit_code(const Judgement& judgement);
+
+enum class SearchOutcome : uint8_t;  // sim/driver/outcome.h
+ExitCode exit_code(SearchOutcome outcome);
 
 }  // namespace seedbed

@@ -6,7 +6,7 @@
 #include "sim/child/temporary_root.h"
 #include "sim/core/arena/arena.h"
 #include "sim/core/guard.h"
-#include "tools/cli/common/output_file.h"
+#include "sim/driver/files/output_file.h"
 
 namespace seedbed {
 namespace {

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include "sim/driver/replay/reproduction.h"
+
 namespace seedbed {
 
 Json to_json(const Tally& tally) {
@@ -59,7 +61,11 @@ Json with_diagnosis(Json finding, const Diagnosis& diagnosis) {
   finding.update({{"cause", to_string(diagnosis.cause)},
                   {"role", diagnosis.role},
                   {"place", diagnosis.place},
-                  {"output", diagnosis.output}});
+                  {"output", diagnosis.output},
+                  {"process_end", diagnosis.process_end},
+                  {"test", diagnosis.test},
+                  {"exception", diagnosis.exception},
+                  {"site", diagnosis.site}});
   return finding;
 }
 
@@ -85,6 +91,19 @@ std::string hash_text(uint64_t hash) { return fmt::format("{:016x}", hash); }
 
 std::string dump(const Json& json) {
   return json.dump(-1, ' ', false, Json::error_handler_t::replace) + "\n";
+}
+
+Json reproduction_json(const Reproduction& found) {
+  using enum Reproduction::Outcome;
+  return {{"outcome", found.outcome == kSameRun       ? "same_run"
+                      : found.outcome == kSameFailure ? "same_failure"
+                                                      : "not_reproduced"},
+          {"other_failure", found.outcome == kOtherFailure},
+          {"explanation", found.sentence()},
+          {"causes", found.causes()},
+          {"restored_variables", found.restored},
+          {"nearby_runs", found.nearby_runs},
+          {"moved_stalls", found.has_moved_stalls}};
 }
 
 }  // namespace seedbed

@@ -38,4 +38,7 @@ std::string hash_text(uint64_t hash);
 // With a newline. Bytes that are no UTF-8 are replaced.
 std::string dump(const Json& json);
 
+struct Reproduction;  // sim/driver/replay/reproduction.h
+Json reproduction_json(const Reproduction& found);
+
 }  // namespace seedbed

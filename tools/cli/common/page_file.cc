@@ -10,6 +10,7 @@
 #include "sim/report/page/document.h"
 #include "sim/report/page/run_page.h"
 #include "sim/report/text.h"
+#include "sim/run/roles/scenario_inputs.h"
 #include "tools/cli/common/selection.h"
 #include "tools/cli/common/text.h"
 
@@ -34,9 +35,10 @@ RunResult write_run_page(const std::string& path, const Scenario& scenario, uint
   PageFile file(path, /*quiet=*/true);
   std::string trace;
   Runner runner;
-  const auto tap = file.tap_stderr();
+  Scenario tapped = scenario;
+  own_inputs(tapped).stderr_tap = file.stderr_tap();
   RunResult result =
-      record_run(runner, scenario, seed, {.revision = context.program.revision},
+      record_run(runner, tapped, seed, {.revision = context.program.revision},
                  [&](std::string_view bytes) { trace += bytes; }, {.script = options.script});
   file.write(options.script == nullptr ? resolve(scenario, seed) : scenario, result, trace, context,
              options);
@@ -45,10 +47,6 @@ RunResult write_run_page(const std::string& path, const Scenario& scenario, uint
 
 PageFile::PageFile(const std::optional<std::string>& path, bool quiet)
     : file_(path ? std::make_unique<OutputFile>(*path) : nullptr), quiet_(quiet) {}
-
-std::unique_ptr<StderrTap> PageFile::tap_stderr() {
-  return file_ == nullptr ? nullptr : std::make_unique<StderrTap>(stderr_);
-}
 
 void PageFile::write(const Scenario& scenario, const RunResult& result, std::string_view trace,
                      const Context& context, const PageOptions& options) {
@@ -63,7 +61,7 @@ void PageFile::write(const Scenario& scenario, const RunResult& result, std::str
   Json data = run_page(report_input(scenario, result, facts, context), reader, kMaxPageEvents,
                        shown_states_of(scenario, result, options.script, reader));
   data["explanation"] = options.explanation;
-  for (const StderrChunk& chunk : stderr_) {
+  for (const StderrChunk& chunk : stderr_.chunks()) {
     data["stderr"].push_back({{"node", number(chunk.node)},
                               {"event", number(chunk.event)},
                               {"time_ms", page_milliseconds(chunk.time)},

@@ -11,12 +11,12 @@
 #include <string_view>
 
 #include "sim/child/stderr_tap.h"
+#include "sim/driver/files/output_file.h"
 #include "sim/run/scenario.h"
 #include "sim/run/script.pb.h"
 #include "sim/run/verdict.h"
 #include "tools/cli/common/context.h"
 #include "tools/cli/common/json.h"
-#include "tools/cli/common/output_file.h"
 
 namespace seedbed {
 
@@ -38,9 +38,9 @@ class PageFile {
   // prints a line with its path.
   PageFile(const std::optional<std::string>& path, bool quiet);
 
-  // Keep the result alive during the run: the page then also has what programs wrote to stderr
+  // Give the result to the run: the page then also has what programs wrote to stderr
   // outside the trace. Null without a path.
-  std::unique_ptr<StderrTap> tap_stderr();
+  StderrTap* stderr_tap() { return file_ == nullptr ? nullptr : &stderr_; }
 
   // The page of a run that is over. `scenario` is resolved, and `trace` has the run's trace.
   void write(const Scenario& scenario, const RunResult& result, std::string_view trace,
@@ -51,7 +51,7 @@ class PageFile {
  private:
   std::unique_ptr<OutputFile> file_;
   bool quiet_;
-  std::deque<StderrChunk> stderr_;
+  StderrTap stderr_;
 };
 
 // Masks the values of secrets in all texts of a page's data.

@@ -6,7 +6,7 @@
 #include <string>
 
 #include "sim/core/check.h"
-#include "tools/cli/common/output_file.h"
+#include "sim/driver/files/output_file.h"
 
 namespace seedbed {
 

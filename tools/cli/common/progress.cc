@@ -7,6 +7,8 @@
 #include <cstdio>
 #include <utility>
 
+#include "sim/report/text.h"
+
 namespace seedbed {
 namespace {
 
@@ -105,13 +107,6 @@ std::string estimate_of_hunt(uint64_t runs, Seconds each, size_t workers) {
       "going by the first run, these {} seeds will take about {}. To search for a fixed time "
       "instead, use --explorer auto --time 10m",
       runs, duration_text(std::chrono::duration_cast<std::chrono::seconds>(whole)));
-}
-
-std::string duration_text(std::chrono::seconds duration) {
-  const int64_t seconds = duration.count();
-  if (seconds < 60) return fmt::format("{}s", seconds);
-  if (seconds < 3600) return fmt::format("{}m", (seconds + 30) / 60);
-  return fmt::format("{}h{:02}m", seconds / 3600, seconds % 3600 / 60);
 }
 
 }  // namespace seedbed

@@ -10,24 +10,26 @@
 #include <string_view>
 
 #include "sim/check/counterexample/counterexample.h"
+#include "sim/driver/driver_context.h"
 #include "sim/explore/campaign/campaign.h"
 #include "tools/cli/common/terminal.h"
 
 namespace seedbed {
 
-class Progress {
+class Progress final : public ProgressDisplay {
  public:
   explicit Progress(const Terminal& terminal) : terminal_(terminal) {}
   // Takes the line away again.
-  ~Progress();
+  ~Progress() override;
   Progress(const Progress&) = delete;
   Progress& operator=(const Progress&) = delete;
 
-  void show(const CampaignResult& so_far, std::optional<std::chrono::milliseconds> time_limit);
+  void show(const CampaignResult& so_far,
+            std::optional<std::chrono::milliseconds> time_limit) override;
   // Says once, after the first run, how long a hunt will take, if that is longer than a break.
-  void estimate(const CampaignResult& so_far, size_t workers);
+  void estimate(const CampaignResult& so_far, size_t workers) override;
   // Shows what is being done beside the seeds.
-  void show(std::string_view work);
+  void show(std::string_view work) override;
 
  private:
   bool is_due();
@@ -66,8 +68,5 @@ std::string progress_line(const CampaignResult& so_far,
 
 // What Progress::estimate() says of `runs` that take `each`; empty for a short hunt.
 std::string estimate_of_hunt(uint64_t runs, std::chrono::duration<double> each, size_t workers);
-
-// "2s", "3m", "2h05m".
-std::string duration_text(std::chrono::seconds duration);
 
 }  // namespace seedbed

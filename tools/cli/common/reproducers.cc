@@ -6,14 +6,10 @@
 
 #include "sim/core/arena/arena.h"
 #include "sim/core/check.h"
-#include "sim/explore/replay/program_paths.h"
 #include "sim/explore/reproducer/shrink.h"
 #include "sim/report/event_log.h"
 #include "tools/cli/common/crash.h"
-#include "tools/cli/common/output_file.h"
-#include "tools/cli/common/scenario_origin.h"
 #include "tools/cli/common/selection.h"
-#include "tools/cli/common/surroundings/surroundings.h"
 #include "tools/cli/common/text.h"
 
 namespace seedbed {
@@ -95,39 +91,16 @@ std::string find_reproducer(const std::string& wanted, const Context& context) {
   }
   for (const std::string& name : {file_of(wanted), wanted}) {
     const fs::path kept = kept_file(name, context);
-    if (!kept.empty()) return fs::proximate(kept, ignored).string();
+    if (kept.empty()) continue;
+    const fs::path way = fs::proximate(kept, ignored);
+    return way.native().starts_with("..") ? fs::weakly_canonical(kept, ignored) : way;
   }
   return wanted;
 }
 
 Reproducer read_reproducer(const std::string& wanted, const Context& context) {
   const std::string path = find_reproducer(wanted, context);
-  return reproducer_in_text(plain_text(read_run_file(path)), path, context);
-}
-
-Reproducer reproducer_in_text(std::string_view text, const std::string& path,
-                              const Context& context) {
-  Reproducer reproducer = parse_reproducer(text, path, context.protocols);
-  enter_surroundings(reproducer, context);
-  // Earlier releases wrote the way to their own installation for the programs of a ready scenario.
-  run::Scenario& data = reproducer.scenario.data;
-  const auto is_gone = [](const std::string& directory) {
-    std::error_code ignored;
-    return !directory.empty() && !fs::is_directory(directory, ignored);
-  };
-  const auto is_role_gone = [&](const run::Role& role) { return is_gone(role.directory()); };
-  const bool has_lost_roles = std::any_of(data.role().begin(), data.role().end(), is_role_gone);
-  if (!reproducer.origin.by_name || !(has_lost_roles || is_gone(data.directory())))
-    return reproducer;
-  if (const auto present = present_scenario(reproducer, context))
-    copy_directories(present->data, data);
-  return reproducer;
-}
-
-void write_reproducer(const std::string& path, const Reproducer& reproducer) {
-  OutputFile file(path);
-  file.write(to_text(reproducer, path));
-  file.commit();
+  return prepare_replay(read_stored(path, context.protocols), {}, context.driver()).reproducer;
 }
 
 fs::path regressions_directory(const Context& context) {

@@ -1,27 +1,23 @@
-// Finding, reading, printing and atomically writing reproducers.
+// Finding reproducers by name, and printing their scripts.
 #pragma once
 
 #include <filesystem>
 #include <string>
 #include <vector>
 
+#include "sim/driver/files/reproducer_files.h"
+#include "sim/driver/replay/prepared_replay.h"
 #include "sim/explore/reproducer/reproducer.h"
 #include "tools/cli/common/context.h"
 
 namespace seedbed {
 
-inline constexpr std::string_view kReproducerSuffix = ".repro";
-
 // Returns the path of the stored reproducer named `wanted` ("raft.b01-commit-old-term"). If there
 // is none, `wanted` is treated as a path and returned unchanged.
 std::string find_reproducer(const std::string& wanted, const Context& context);
 
-// Reads a reproducer by path or name. Throws ConfigError if it is unreadable or malformed.
+// Reads a reproducer by path or name, ready to repeat its run. Throws ConfigError.
 Reproducer read_reproducer(const std::string& wanted, const Context& context);
-
-// Like read_reproducer(), but parses `text`, which was already read from `path`.
-Reproducer reproducer_in_text(std::string_view text, const std::string& path,
-                              const Context& context);
 
 // Whether a reproducer called `name` is stored.
 bool is_kept(std::string_view name, const Context& context);
@@ -30,11 +26,9 @@ bool is_kept(std::string_view name, const Context& context);
 // another planted bug of the protocol, preferably in the same scenario. Empty if there is none.
 std::string kept_bug(const Scenario& scenario, const Context& context);
 
-// Creates or replaces the file `path` atomically. Relative paths of programs are written relative
-// to it. Call note_origin() (scenario_origin.h) first if `regress` is to find the scenario's file.
-void write_reproducer(const std::string& path, const Reproducer& reproducer);
-
-// Where a project keeps its reproducers, as seen from its root.
+// Where `test` keeps reproducers, and where the guides put all others.
+inline constexpr std::string_view kUsersReproducers = "seedbed_reproducers";
+// Where a project of C++ protocols keeps them, as seen from its root.
 inline constexpr std::string_view kProjectReproducers = "scenarios/regressions";
 
 // The default folder for reproducers: scenarios/regressions in the current directory if it exists,

@@ -10,8 +10,8 @@
 
 #include "sim/child/secrets/secrets.h"
 #include "sim/core/arena/arena.h"
+#include "sim/driver/files/output_file.h"
 #include "sim/history/printable.h"
-#include "tools/cli/common/output_file.h"
 
 namespace seedbed {
 namespace {

@@ -29,9 +29,10 @@ bool is_valid_with(Scenario scenario, TypedSettings settings) {
 }  // namespace
 
 LoadedScenario load_scenario_file(const ScenarioFile& file, const std::string& place,
-                                  const Context& context, TypedSettings settings) {
+                                  const Context& context, TypedSettings settings,
+                                  const Variables& made_up_secrets) {
   if (compose_file::is_compose_file(file.path))
-    return load_compose_scenario(file, context, settings);
+    return load_compose_scenario(file, context, settings, made_up_secrets);
   if (has_json_suffix(file.path.native()))
     return load_json_scenario(file, place, context, settings);
   const std::string text = plain_text(read_file(file.path));

@@ -17,6 +17,7 @@ struct LoadedScenario {
   // The file and line of a field, such as "role[1].command".
   std::function<std::string(std::string_view field)> place_of;
   std::vector<std::string> optional_faults{};  // added by default, so they need not fire
+  bool lacks_env_file = false;                 // see PresentScenario
 };
 
 // The arguments of --set.
@@ -27,7 +28,8 @@ inline bool is_kit_setting(std::string_view setting) { return setting.starts_wit
 
 // `place` is how messages call the file. Prints warnings to stderr, and throws ConfigError.
 LoadedScenario load_scenario_file(const ScenarioFile& file, const std::string& place,
-                                  const Context& context, TypedSettings settings = {});
+                                  const Context& context, TypedSettings settings = {},
+                                  const Variables& made_up_secrets = {});
 // The same for `text` in the text format, which stands for the content of `file`.
 Scenario load_scenario_text(std::string_view text, const ScenarioFile& file, std::string_view place,
                             const Context& context, TypedSettings settings);
@@ -35,6 +37,6 @@ Scenario load_scenario_text(std::string_view text, const ScenarioFile& file, std
 LoadedScenario load_json_scenario(const ScenarioFile& file, const std::string& place,
                                   const Context& context, TypedSettings settings);
 LoadedScenario load_compose_scenario(const ScenarioFile& file, const Context& context,
-                                     TypedSettings settings);
+                                     TypedSettings settings, const Variables& made_up_secrets);
 
 }  // namespace seedbed

@@ -9,16 +9,15 @@
 #include "sim/child/secrets/secrets.h"
 #include "sim/core/check.h"
 #include "sim/core/strings.h"
+#include "sim/driver/load/named_programs.h"
+#include "sim/driver/load/program_files.h"
 #include "sim/explore/campaign/detection.h"
 #include "sim/run/gaps/futile_faults.h"
 #include "sim/run/plan/clients_only.h"
 #include "sim/run/plan/subject.h"
 #include "sim/run/roles/drawn_settings.h"
 #include "sim/run/roles/program_roles.h"
-#include "tools/cli/common/named_programs.h"
-#include "tools/cli/common/program_files.h"
 #include "tools/cli/common/scenario_source.h"
-#include "tools/cli/common/surroundings/surroundings.h"
 #include "tools/cli/common/verb.h"
 
 namespace seedbed {
@@ -138,8 +137,11 @@ Selection select(const Context& context, const SelectionArguments& typed,
   const ScenarioFile file = context.scenario_files(arguments.directory).find(wanted);
   const std::string place =
       file.path.lexically_normal().lexically_proximate(std::filesystem::current_path()).string();
-  const LoadedScenario loaded = load_scenario_file(file, place, context, arguments.settings);
-  Selection selection{.scenario = loaded.scenario, .optional_faults = loaded.optional_faults};
+  const LoadedScenario loaded =
+      load_scenario_file(file, place, context, arguments.settings, arguments.made_up_secrets);
+  Selection selection{.scenario = loaded.scenario,
+                      .optional_faults = loaded.optional_faults,
+                      .lacks_env_file = loaded.lacks_env_file};
   selection.file = file.path.string();
   selection.settings = arguments.settings;
   const std::string& where = file.found_from_everywhere ? file.name : file.path.string();
@@ -184,14 +186,5 @@ std::string Selection::reproduce_twice(uint64_t seed) const {
 }
 
 std::string seed_text(uint64_t seed) { return fmt::format("{}", seed); }
-
-std::string shell_word(std::string_view word) {
-  bool plain = !word.empty();
-  for (const char c : word) {
-    plain &= std::isalnum(static_cast<unsigned char>(c)) != 0 ||
-             std::string_view("/._-+=:,@%").find(c) != std::string_view::npos;
-  }
-  return plain ? std::string(word) : in_single_quotes(word, R"('\'')");
-}
 
 }  // namespace seedbed

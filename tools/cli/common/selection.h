@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "sim/driver/files/shell_words.h"
 #include "sim/run/scenario.h"
 #include "tools/cli/common/context.h"
 
@@ -21,6 +22,7 @@ struct SelectionArguments {
   bool real_time = false;
   std::optional<std::string> level;
   bool clients_only = false;
+  Variables made_up_secrets{};  // of kept reproducers; not typed
 
   void add_to(CLI::App& verb);
   // For the verbs that judge runs.
@@ -38,6 +40,7 @@ struct Selection {
   std::string file{};                          // of the scenario, as an absolute path
   std::vector<std::string> settings{};         // of --set
   std::vector<std::string> optional_faults{};  // that the loader added; they need not fire
+  bool lacks_env_file = false;                 // see PresentScenario
 
   // The command that runs this seed again.
   std::string reproduce(uint64_t seed) const;
@@ -51,8 +54,5 @@ Selection select(const Context& context, const SelectionArguments& arguments,
 
 // "42": how seeds are shown, everywhere.
 std::string seed_text(uint64_t seed);
-
-// The word, quoted for a shell if it needs to be.
-std::string shell_word(std::string_view word);
 
 }  // namespace seedbed

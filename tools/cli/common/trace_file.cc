@@ -5,13 +5,12 @@
 #include <fstream>
 
 #include "sim/core/hash.h"
-#include "sim/explore/replay/variables.h"
+#include "sim/driver/files/reproducer_files.h"
 #include "sim/explore/reproducer/reproducer.h"
 #include "sim/report/text.h"
 #include "tools/cli/common/crash.h"
 #include "tools/cli/common/reproducers.h"
 #include "tools/cli/common/selection.h"
-#include "tools/cli/common/surroundings/surroundings.h"
 
 namespace seedbed {
 namespace {
@@ -56,7 +55,6 @@ std::string read_trace(const std::string& wanted, const Context& context) {
   std::string content = read_run_file(path);
   if (!looks_like_reproducer(content)) return content;
   const Reproducer reproducer = read_reproducer(path, context);
-  restore_variables(reproducer.manifest, reproducer.scenario);
   const std::string again = fmt::format("{} replay {}", context.called, shell_word(path));
   const CrashReport report =
       report_crash(reproducer.scenario, reproducer.seed, again, context, /*json=*/false);

@@ -25,9 +25,14 @@ void print_compose_warnings(const compose_file::Warnings& warnings, const Contex
 
 // Reads Compose files with the variables of this process, and made-up secrets.
 compose_file::Project read_compose_project(const std::vector<std::filesystem::path>& files,
-                                           const Context& context) {
-  compose_file::Project project = compose_file::read_project_for_run(files, variables_of_process());
+                                           const Context& context,
+                                           const Variables& made_up_secrets) {
+  compose_file::Project project =
+      compose_file::read_project_for_run(files, variables_of_process(), made_up_secrets);
   print_compose_warnings(project.warnings, context);
+  if (project.lacks_env_file)
+    context.driver().warn(
+        "an env file is absent, so made-up secrets of a reproducer stand in for it");
   std::vector<std::string> names;
   for (const auto& [name, value] : project.made_up_secrets) names.push_back(name);
   if (names.empty()) return project;
@@ -38,20 +43,24 @@ compose_file::Project read_compose_project(const std::vector<std::filesystem::pa
   return project;
 }
 
+struct ComposeTranslation {
+  compose_file::Project project;
+  compose_file::ScenarioText text;
+};
+
 // The scenario's paths count from the folder of the first file.
-compose_file::ScenarioText translate_compose_files(
-    const std::vector<std::filesystem::path>& files, const Context& context,
-    TypedSettings settings = {}, std::vector<std::string>* default_faults = nullptr) {
+ComposeTranslation translate_compose_files(const std::vector<std::filesystem::path>& files,
+                                           const Context& context, TypedSettings settings = {},
+                                           const Variables& made_up_secrets = {}) {
   const auto servers = std::ranges::find(context.protocols, "servers", &ProtocolSpec::name);
   if (servers == context.protocols.end())
     throw UnknownProtocol({.name = "servers", .place = files.front().native()}, {});
-  const compose_file::Project project = read_compose_project(files, context);
+  const compose_file::Project project = read_compose_project(files, context, made_up_secrets);
   compose_file::Warnings warnings;
   const compose_file::Tree fields = compose_file::translate(
       project, std::filesystem::absolute(files.front()).parent_path(), warnings, settings);
   print_compose_warnings(warnings, context);
-  if (default_faults != nullptr) *default_faults = compose_file::default_faults_of(project);
-  return {fields, *servers};
+  return {project, {fields, *servers}};
 }
 
 Scenario load_translation(const compose_file::ScenarioText& translation, const ScenarioFile& file,
@@ -100,13 +109,12 @@ Json json_of_service(const compose_file::Service& service) {
 }  // namespace
 
 LoadedScenario load_compose_scenario(const ScenarioFile& file, const Context& context,
-                                     TypedSettings settings) {
-  std::vector<std::string> default_faults;
-  const compose_file::ScenarioText text =
-      translate_compose_files({file.path}, context, settings, &default_faults);
-  return {load_translation(text, file, context, settings),
-          [text](std::string_view field) { return text.place_of(field); },
-          std::move(default_faults)};
+                                     TypedSettings settings, const Variables& made_up_secrets) {
+  const ComposeTranslation read =
+      translate_compose_files({file.path}, context, settings, made_up_secrets);
+  return {load_translation(read.text, file, context, settings),
+          [text = read.text](std::string_view field) { return text.place_of(field); },
+          compose_file::default_faults_of(read.project), read.project.lacks_env_file};
 }
 
 int print_compose_project(const ComposeArguments& arguments, const Context& context) {
@@ -119,7 +127,7 @@ int print_compose_project(const ComposeArguments& arguments, const Context& cont
       json["services"][service.name] = json_of_service(service);
     print_file_content(dump(json));  // with the real secrets, as Docker prints them
   } else {
-    const compose_file::ScenarioText scenario = translate_compose_files(files, context);
+    const compose_file::ScenarioText scenario = translate_compose_files(files, context).text;
     load_translation(scenario, {.name = arguments.files.front(), .path = files.front()}, context,
                      {});
     fmt::print("{}", scenario.text());

@@ -7,11 +7,11 @@
 #include <utility>
 
 #include "sim/core/check.h"
+#include "sim/driver/files/output_file.h"
 #include "sim/guest/coverage/lcov.h"
 #include "sim/report/text.h"
 #include "sim/run/plan/subject.h"
 #include "tools/cli/ci/report_files.h"
-#include "tools/cli/common/output_file.h"
 
 namespace seedbed {
 namespace {
@@ -79,8 +79,9 @@ CodeCoverage::CodeCoverage(CoverageArguments arguments, const std::vector<Scenar
   if (arguments_.lcov) check_report_paths({*arguments_.lcov});
 }
 
-void CodeCoverage::start() {
+guest::BlockWatcher* CodeCoverage::start() {
   if (is_wanted()) collector_ = std::make_shared<guest::BlockCollector>(patterns_);
+  return collector_.get();
 }
 
 void CodeCoverage::finish(uint64_t stored_runs) {

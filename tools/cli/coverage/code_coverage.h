@@ -1,7 +1,7 @@
 // CodeCoverage: implements CoverageArguments for a verb. It does nothing unless one was given.
 //
 //   CodeCoverage coverage(arguments, scenarios);
-//   coverage.start();
+//   own_inputs(options.scenarios[0]).block_watcher = coverage.start();
 //   run_campaign(options);             // any runs, in this process or its forks
 //   coverage.finish();
 //   fmt::print("{}", coverage.text());
@@ -13,6 +13,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/child/host/program_inputs.h"
 #include "sim/guest/coverage/binary_coverage.h"
 #include "sim/run/scenario.h"
 #include "tools/cli/common/json.h"
@@ -26,7 +27,8 @@ class CodeCoverage {
   // Throws ConfigError if none of `scenarios` runs programs, or the LCOV file cannot be written.
   CodeCoverage(CoverageArguments arguments, const std::vector<Scenario>& scenarios);
 
-  void start();
+  // Returns the watcher for the runs that count, or null.
+  guest::BlockWatcher* start();
   // `stored_runs`: how many results came from a store instead of a run.
   void finish(uint64_t stored_runs = 0);
 

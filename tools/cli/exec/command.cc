@@ -10,17 +10,21 @@
 
 #include "sim/core/check.h"
 #include "sim/core/join.h"
-#include "sim/explore/replay/limit_endings.h"
-#include "sim/explore/replay/variables.h"
+#include "sim/driver/files/output_file.h"
+#include "sim/driver/flaky/go_test_binary.h"
+#include "sim/driver/flaky/search.h"
+#include "sim/driver/load/named_programs.h"
 #include "sim/report/text.h"
-#include "sim/run/roles/exec_names.h"
+#include "sim/run/roles/scenario_inputs.h"
 #include "tools/cli/common/arguments.h"
-#include "tools/cli/common/named_programs.h"
+#include "tools/cli/common/interrupt.h"
 #include "tools/cli/common/partial_program.h"
-#include "tools/cli/exec/go_test_binary.h"
+#include "tools/cli/common/safe_output.h"
+#include "tools/cli/exec/command_line.h"
+#include "tools/cli/exec/report.h"
 #include "tools/cli/exec/scenario.h"
-#include "tools/cli/exec/search.h"
 #include "tools/cli/exec/suite/command.h"
+#include "tools/cli/hunt/plan.h"
 
 namespace seedbed {
 namespace {
@@ -44,32 +48,53 @@ void check_exec_arguments(const ExecArguments& arguments, bool hunts) {
     throw ConfigError("--write-back is empty: name a file or a folder");
 }
 
-ExecReport report_of_one_run(const Scenario& scenario, const ObservedRunOptions& options,
+ExecReport report_of_one_run(Scenario scenario, uint64_t seed, const run::Script* script,
                              const ExecArguments& arguments) {
-  ExecReport report{.seed = options.seed,
-                    .coverage = CodeCoverage(arguments.hunt.coverage, {scenario})};
-  report.coverage.start();
-  report.run = observe_run(scenario, options, arguments);
-  report.coverage.finish();
-  const RunResult& result = report.run->result;
-  if (result.verdict != Verdict::kPass) {
-    report.outcome = result.verdict == Verdict::kInconclusive ? kExitInconclusive : kExitFinding;
-    if (report.outcome == kExitFinding) report.failing_seeds = {options.seed};
-    if (result.reason_check != exec_names::kSucceeds || was_starved(result))
-      report.headline = result.reason;
-  }
-  note_limitations(report, scenario, result.probes);
+  RunDisplay display = display_of(arguments);
+  if (!arguments.json && !arguments.replay) display.pass_output_on = pass_output_on;
+  CodeCoverage coverage(arguments.hunt.coverage, {scenario});
+  own_inputs(scenario).block_watcher = coverage.start();
+  ExecReport report{run_command_once(scenario, seed, script, display)};
+  coverage.finish();
+  report.coverage = std::move(coverage);
+  return report;
+}
+
+ExecReport exec_hunt(const ExecArguments& arguments, const Context& context) {
+  const Scenario scenario = exec_scenario(arguments, context);
+  const InterruptGuard guard;
+  Hunt hunt{.options = campaign_options(arguments.hunt)};
+  choose_seeds(arguments.hunt, hunt);
+  FailureSearchOptions options = search_options_of(arguments, hunt.options);
+  if (arguments.record) const OutputFile is_writable(*arguments.record);
+  CodeCoverage coverage(arguments.hunt.coverage, {scenario});
+  options.coverage = coverage.start();
+  ExecReport report{search_for_failure(scenario, options, context.driver(arguments.quiet))};
+  coverage.finish();
+  report.coverage = std::move(coverage);
+
+  const auto command_with = [&](const std::string& flags) {
+    return exec_command_line(flags, arguments.command, scenario.data.directory(), context);
+  };
+  if (!report.failing_seeds.empty())
+    report.repeat_seed =
+        command_with(fmt::format("--seed {}{}", *report.seed, scenario_options_text(arguments)));
+  if (report.reproducer.empty()) return report;
+  const std::string file = shell_word(report.reproducer);
+  report.repeat_shrunk = command_with("--replay " + file);
+  if (!go_test_line(arguments.command, ""))
+    report.pack_command = fmt::format("{} pack {}", context.called, file);
   return report;
 }
 
 // The output is held back, because another schedule may be the one to show.
 ExecReport exec_replay(const ExecArguments& arguments, const Context& context) {
-  Reproducer recorded = exec_reproducer(arguments, context);
+  PreparedReplay ready = exec_reproducer(arguments, context);
+  Reproducer& recorded = ready.reproducer;
   const std::string recorded_command = recorded.scenario.data.command();
   apply_exec_arguments(recorded.scenario, arguments);
-  std::vector<std::string> restored = restore_variables(recorded.manifest, recorded.scenario);
   const auto report_of = [&](const Reproducer& one) {
-    return report_of_one_run(one.scenario, {.seed = one.seed, .script = &one.script}, arguments);
+    return report_of_one_run(one.scenario, one.seed, &one.script, arguments);
   };
   ExecReport report = report_of(recorded);
   std::vector<std::string> changes;
@@ -81,8 +106,9 @@ ExecReport exec_replay(const ExecArguments& arguments, const Context& context) {
          changes_since_hash_lines(recorded.scenario, read_file(*arguments.replay)))
       changes.push_back(std::move(change));
   }
-  Reproduction found = assess_replay(recorded, report.run->result, changes, context);
-  found.restored = std::move(restored);
+  Reproduction found = assess_replay(recorded, report.run->result, changes, context.driver());
+  report.outcome = classify(report.run->result.verdict);
+  found.restored = ready.restored;
   if (found.nearby) report = report_of(*found.nearby);
   report.notes.push_back(fmt::format("Replay: {}.", found.sentence()));
   const bool is_same = found.outcome == Reproduction::Outcome::kSameRun;
@@ -98,8 +124,7 @@ ExecReport exec_replay(const ExecArguments& arguments, const Context& context) {
 ExecReport exec_once(const ExecArguments& arguments, const Context& context) {
   if (arguments.replay) return exec_replay(arguments, context);
   const uint64_t seed = parse_seed(arguments.seed.value_or("1"));
-  return report_of_one_run(exec_scenario(arguments, context),
-                           {.seed = seed, .passes_output_on = !arguments.json}, arguments);
+  return report_of_one_run(exec_scenario(arguments, context), seed, nullptr, arguments);
 }
 
 bool has_piped_input() {
@@ -123,17 +148,15 @@ int run_exec(const ExecArguments& arguments, const Context& context) {
   check_exec_arguments(arguments, hunts);
   require_linked("servers", context.program);
   if (is_suite) return run_suite(arguments, context);
-  ExecReport report =
-      hunts ? search_for_failure(exec_scenario(arguments, context), arguments, context)
-            : exec_once(arguments, context);
+  ExecReport report = hunts ? exec_hunt(arguments, context) : exec_once(arguments, context);
   if (!arguments.input && has_piped_input())
     report.notes.emplace_back("The command did not get the piped input: give `--stdin -`.");
   if (uses_data_directory(arguments))
     report.notes.emplace_back("The command's /data is a simulated disk, without the host's files.");
   print_exec_report(report, arguments);
   report.coverage.write_lcov();
-  if (hunts || report.outcome == kExitExpected) return report.outcome;
-  if (report.outcome == kExitInconclusive) return kExitCommandNotTested;
+  if (hunts || report.outcome == SearchOutcome::kPass) return exit_code(report.outcome);
+  if (report.outcome == SearchOutcome::kInconclusive) return kExitCommandNotTested;
   // A recorded assertion may fail although the command exits with 0.
   return std::max(report.run->exit_code.value_or(kExitCommandStopped), 1);
 }

@@ -4,10 +4,9 @@
 #include <unistd.h>
 
 #include "sim/core/join.h"
-#include "sim/run/qualification.h"
+#include "sim/driver/files/output_file.h"
 #include "sim/run/text/text_blocks.h"
 #include "tools/cli/common/json.h"
-#include "tools/cli/common/output_file.h"
 #include "tools/cli/common/safe_output.h"
 
 namespace seedbed {
@@ -33,7 +32,7 @@ Json observed_run_json(const ObservedRun& run) {
 
 Json exec_report_json(const ExecReport& report) {
   Json json{
-      {"outcome", name_of_exec_outcome(report.outcome)},
+      {"outcome", name_of_exec_outcome(exit_code(report.outcome))},
       {"message", report.headline},
       {"seed", report.seed ? Json(*report.seed) : Json()},
       {"runs", report.runs},
@@ -48,7 +47,7 @@ Json exec_report_json(const ExecReport& report) {
       {"repeat_shrunk", report.repeat_shrunk},
       {"run", report.run ? observed_run_json(*report.run) : Json()}};
   report.coverage.add_to(json);
-  if (report.reproduction) report.reproduction->add_to(json);
+  if (report.reproduction) json["reproduction"] = reproduction_json(*report.reproduction);
   return json;
 }
 
@@ -91,12 +90,6 @@ const char* name_of_exec_outcome(ExitCode outcome) {
     case kExitNondeterminism: return "nondeterminism";
     case kExitInterrupted: return "interrupted";
     default: return "error";
-  }
-}
-
-void note_limitations(ExecReport& report, const Scenario& scenario, const Tally& probes) {
-  for (const ProbeSpec& probe : scenario.protocol->probes) {
-    if (const auto sentence = qualification(probe, probes)) report.notes.push_back(*sentence);
   }
 }
 

@@ -13,11 +13,13 @@
 #include "sim/child/quoted_word.h"
 #include "sim/child/secrets/secrets.h"
 #include "sim/core/check.h"
+#include "sim/driver/files/reproducer_files.h"
+#include "sim/driver/flaky/go_test_binary.h"
+#include "sim/driver/load/named_programs.h"
 #include "sim/programs/plan/options.pb.h"
 #include "sim/programs/plan/program_plan.h"
 #include "tools/cli/common/arguments.h"
 #include "tools/cli/common/reproducers.h"
-#include "tools/cli/common/surroundings/surroundings.h"
 
 namespace seedbed {
 namespace {
@@ -38,17 +40,6 @@ constexpr std::string_view kExecScenario = R"(
     supervision { stall_percent: 90 }
   })";
 constexpr size_t kMaxExecInputBytes = size_t{64} << 20;
-
-// The inverse of words_of().
-std::string line_of_words(const std::vector<std::string>& words) {
-  std::string line;
-  for (const std::string& typed : words) {
-    const std::string word = concealed(typed);
-    line.append(line.empty() ? "" : " ");
-    line.append(shell_word(word) == word ? word : in_single_quotes(word, R"('"'"')"));
-  }
-  return line;
-}
 
 void set_exec_command(run::Scenario& data, const std::vector<std::string>& words) {
   const ChildCommand command{.line = line_of_words(words),
@@ -135,15 +126,16 @@ Scenario exec_scenario(const ExecArguments& arguments, const Context& context) {
   return scenario;
 }
 
-Reproducer exec_reproducer(const ExecArguments& arguments, const Context& context) {
+PreparedReplay exec_reproducer(const ExecArguments& arguments, const Context& context) {
   const std::string& path = *arguments.replay;
-  Reproducer reproducer = reproducer_in_text(read_run_file(path), path, context);
+  PreparedReplay ready = prepare_replay(read_stored(path, context.protocols), {}, context.driver());
+  Reproducer& reproducer = ready.reproducer;
   const servers::wire::Options* options = programs::options_of_servers(reproducer.scenario);
   if (options == nullptr || !options->has_exec())
     throw ConfigError(fmt::format("{} was not written by exec: use `seedbed replay`", path));
   if (!reproducer.bundle.empty() && !arguments.command.empty())
     throw ConfigError("a bundle has its own command: leave it out, or use `replay --overlay`");
-  return reproducer;
+  return ready;
 }
 
 std::string scenario_options_text(const ExecArguments& arguments) {
@@ -163,6 +155,25 @@ std::string scenario_options_text(const ExecArguments& arguments) {
   if (arguments.closed) text += " --closed";
   for (const std::string& setting : arguments.settings) add("--set", concealed(setting));
   return text;
+}
+
+RunDisplay display_of(const ExecArguments& arguments) {
+  RunDisplay display{.has_strace = arguments.strace,
+                     .write_back = results_of_go_test(arguments.command)};
+  display.write_back.insert(display.write_back.end(), arguments.write_back.begin(),
+                            arguments.write_back.end());
+  return display;
+}
+
+FailureSearchOptions search_options_of(const ExecArguments& arguments, CampaignOptions hunt) {
+  if (hunt.seeds == 0)
+    throw ConfigError(fmt::format("--seeds {}: an empty range", *arguments.hunt.seeds));
+  return {.hunt = std::move(hunt),
+          .keeps_going = arguments.keep_going,
+          .shrinks = !arguments.no_shrink,
+          .shrink_time = parse_duration("--shrink-time", arguments.hunt.shrink_time),
+          .record = arguments.record,
+          .display = display_of(arguments)};
 }
 
 }  // namespace seedbed

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "sim/core/join.h"
+#include "sim/driver/outcome.h"
 #include "sim/report/text.h"
 #include "sim/run/plan/clients_only.h"
 #include "tools/cli/ci/paths.h"
@@ -23,7 +24,7 @@ Alert group_alert(const Hunt& hunt, const Group& group, bool with_pages, const C
               .kind = finding.verdict,
               .subject = name_with_mutant(selection.scenario),
               .file = from_repository(selection.file),
-              .is_error = finding.verdict != to_string(Verdict::kInconclusive),
+              .is_error = classify(finding) != SearchOutcome::kInconclusive,
               .message = fmt::format("{} ({} in {})", finding.message, finding.verdict,
                                      count_text(group.count, "run")),
               .reproduce = portable_reproduce_line(selection, finding, context),

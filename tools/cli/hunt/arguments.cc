@@ -8,10 +8,10 @@
 #include <utility>
 
 #include "sim/core/check.h"
+#include "sim/driver/load/program_files.h"
 #include "sim/explore/campaign/merge.h"
 #include "sim/run/plan/clients_only.h"
 #include "sim/run/plan/subject.h"
-#include "tools/cli/common/program_files.h"
 #include "tools/cli/common/verb.h"
 
 namespace seedbed {

@@ -3,11 +3,11 @@
 
 #include "sim/core/check.h"
 #include "sim/core/join.h"
+#include "sim/driver/files/output_file.h"
 #include "sim/explore/campaign/detection.h"
 #include "sim/report/text.h"
 #include "tools/cli/common/interrupt.h"
 #include "tools/cli/common/json.h"
-#include "tools/cli/common/output_file.h"
 #include "tools/cli/common/trace_file.h"
 #include "tools/cli/hunt/arguments.h"
 #include "tools/cli/hunt/report.h"

@@ -9,11 +9,11 @@
 #include <utility>
 
 #include "sim/core/check.h"
+#include "sim/driver/files/output_file.h"
 #include "sim/explore/campaign/ledger.h"
 #include "sim/run/plan/subject.h"
 #include "tools/cli/common/context.h"
 #include "tools/cli/common/interrupt.h"
-#include "tools/cli/common/output_file.h"
 #include "tools/cli/common/trace_file.h"
 #include "tools/cli/common/verb.h"
 #include "tools/cli/hunt/arguments.h"
@@ -91,7 +91,7 @@ void run(Hunt& hunt, Store* store, CodeCoverage& coverage, const HuntArguments& 
     }
   }
   auto [result, controls] =
-      Cycle(context).hunt_with_controls(hunt.options, [&] { coverage.start(); });
+      Cycle(context.driver()).hunt_with_controls(hunt.options, coverage.start());
   hunt.result = std::move(result);
   hunt.controls = std::move(controls);
   commands->name_files(hunt.result.findings);

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "sim/core/join.h"
+#include "sim/driver/outcome.h"
 #include "sim/explore/campaign/groups.h"
 #include "sim/report/text.h"
 #include "sim/run/roles/program_roles.h"
@@ -26,8 +27,8 @@ constexpr std::string_view kVerdictCase = "verdict of the hunt";
 
 // The case that a finding belongs to.
 std::string case_of(const CampaignFinding& finding) {
-  if (finding.verdict == "nondeterminism") return std::string(kDeterministic);
-  if (finding.verdict == to_string(Verdict::kInconclusive)) return std::string(kConclusive);
+  if (classify(finding) == SearchOutcome::kNondeterminism) return std::string(kDeterministic);
+  if (classify(finding) == SearchOutcome::kInconclusive) return std::string(kConclusive);
   return finding.check.empty() ? std::string(kEnds) : finding.check;
 }
 

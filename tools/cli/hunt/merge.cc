@@ -12,6 +12,7 @@
 
 #include "sim/core/check.h"
 #include "sim/core/join.h"
+#include "sim/driver/files/output_file.h"
 #include "sim/explore/campaign/ledger.h"
 #include "sim/explore/controls/calm_run.h"
 #include "sim/explore/replay/recorded_rules.h"
@@ -20,7 +21,6 @@
 #include "sim/run/plan/clients_only.h"
 #include "tools/cli/common/context.h"
 #include "tools/cli/common/interrupt.h"
-#include "tools/cli/common/output_file.h"
 #include "tools/cli/common/verb.h"
 #include "tools/cli/hunt/arguments.h"
 #include "tools/cli/hunt/outcome.h"

@@ -14,13 +14,7 @@ namespace seedbed {
 namespace {
 
 int exit_code_of(const Hunt& hunt) {
-  const CampaignResult& result = hunt.result;
-  if (has_failed(result)) return kExitInternal;
-  if (result.interrupted) return kExitInterrupted;
-  if (result.nondeterministic > 0) return kExitNondeterminism;
-  if (result.unexpected > result.inconclusive) return kExitFinding;
-  if (!result.missing.empty() && !hunt.gaps_are_warnings) return kExitIncomplete;
-  return result.unexpected > 0 || result.runs == 0 ? kExitInconclusive : kExitExpected;
+  return exit_code(classify(hunt.result, hunt.gaps_are_warnings));
 }
 
 }  // namespace

@@ -19,6 +19,7 @@
 #include "tools/cli/common/arguments.h"
 #include "tools/cli/common/interrupt.h"
 #include "tools/cli/common/reproducers.h"
+#include "tools/cli/common/scenario_origin.h"
 #include "tools/cli/hunt/pages.h"
 
 namespace seedbed {
@@ -29,7 +30,7 @@ namespace fs = std::filesystem;
 constexpr size_t kMostRecorded = 20;
 
 // "raft-crashes-CommitTermRule-0x3.repro"
-std::string file_name(const Reproducer& reproducer, uint64_t seed) {
+std::string file_name(const Reproducer& reproducer, uint64_t seed, int number = 1) {
   // A program may have given its assertion any name.
   constexpr size_t kMaxCheckBytes = 60;
   std::string check = reproducer.check.substr(0, kMaxCheckBytes);
@@ -41,6 +42,7 @@ std::string file_name(const Reproducer& reproducer, uint64_t seed) {
   std::replace(name.begin(), name.end(), '/', '-');
   // The name of "./s.textproto" would hide the file from shells and from uploads of artifacts.
   name.erase(0, name.find_first_not_of(".-"));
+  if (number > 1) name += fmt::format("-{}", number);
   return name + std::string(kReproducerSuffix);
 }
 
@@ -83,11 +85,12 @@ void shrink_written(Cycle& cycle, const Hunt& hunt, const HuntArguments& argumen
 }  // namespace
 
 void keep_reproducer(Cycle& cycle, Reproducer reproducer, const Selection& selection,
-                     const HuntArguments& arguments, const Context& context) {
+                     const HuntArguments& arguments, const Context& context, int number) {
   const std::string path =
-      (fs::path(*arguments.record) / file_name(reproducer, reproducer.seed)).string();
+      (fs::path(*arguments.record) / file_name(reproducer, reproducer.seed, number)).string();
   reproducer.about = fmt::format("{}: {}", reproducer.check, reproducer.message);
-  Cycle::keep(reproducer, path, &selection);
+  reproducer.origin = origin_of(selection);
+  Cycle::keep(reproducer, path);
   shrink_and_announce(cycle, reproducer, path, arguments);
   if (arguments.pages && !interrupted()) write_page_beside(path, context);
 }
@@ -110,14 +113,15 @@ std::string write_reproducer_of(const Hunt& hunt, const CampaignFinding& finding
   const Selection& selection = hunt.selections[finding.scenario];
   // A merge may run with other code than the hunt did, or without its programs.
   std::optional<Reproducer> reproducer =
-      Cycle(context)
+      Cycle(context.driver())
           .confirm(finding, selection.scenario, Cycle::Comparison::kOfVerdicts)
           .reproducer;
   if (!reproducer) return {};
   const fs::path path = fs::path(record_folder(arguments)) / file_name(*reproducer, finding.seed);
   reproducer->about = fmt::format("{}: {}", finding.check.empty() ? finding.verdict : finding.check,
                                   reproducer->message);
-  Cycle::keep(*reproducer, path, &selection);
+  reproducer->origin = origin_of(selection);
+  Cycle::keep(*reproducer, path);
   return path.string();
 }
 
@@ -147,7 +151,7 @@ void write_reproducers(Hunt& hunt, const HuntArguments& arguments, const Context
 
 void record_findings(const Hunt& hunt, const HuntArguments& arguments, const Context& context) {
   if (arguments.record) make_record_folder(*arguments.record);
-  Cycle cycle(context);
+  Cycle cycle(context.driver());
   if (is_guided(hunt)) {
     if (arguments.shrink) shrink_written(cycle, hunt, arguments, context);
     return;

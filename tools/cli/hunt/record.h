@@ -3,8 +3,8 @@
 
 #include <string>
 
+#include "sim/driver/cycle.h"
 #include "tools/cli/common/context.h"
-#include "tools/cli/cycle/cycle.h"
 #include "tools/cli/hunt/arguments.h"
 #include "tools/cli/hunt/report.h"
 
@@ -32,7 +32,8 @@ std::string write_reproducer_of(const Hunt& hunt, const CampaignFinding& finding
 std::string extract_command(const Selection& selection, const std::string& store);
 
 // Writes one reproducer into the folder of --record, and shrinks it if asked to.
+// A `number` above 1 tells apart the failures of one check and seed.
 void keep_reproducer(Cycle& cycle, Reproducer reproducer, const Selection& selection,
-                     const HuntArguments& arguments, const Context& context);
+                     const HuntArguments& arguments, const Context& context, int number = 1);
 
 }  // namespace seedbed

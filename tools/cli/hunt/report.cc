@@ -7,6 +7,7 @@
 #include <sstream>
 
 #include "sim/core/join.h"
+#include "sim/driver/outcome.h"
 #include "sim/explore/campaign/groups.h"
 #include "sim/explore/explorers/explorer.h"
 #include "sim/guest/guest.h"
@@ -343,10 +344,6 @@ std::string why_it_failed(const Hunt& hunt) {
   return lost.empty() ? std::string() : lost.front();
 }
 
-bool has_failed(const CampaignResult& result) {
-  return !result.failure.empty() || !result.store_failure.empty() || !result.lost.empty();
-}
-
 std::vector<std::string> lost_sentences(const Hunt& hunt) {
   std::vector<std::string> sentences;
   for (const LostSeeds& seeds : hunt.result.lost) {
@@ -357,16 +354,13 @@ std::vector<std::string> lost_sentences(const Hunt& hunt) {
   return sentences;
 }
 
-std::string name_of_run(const CampaignFinding& finding) {
-  return fmt::format("{} {}", finding.guided ? "trial" : "seed", seed_text(finding.seed));
-}
-
 std::string reproduce_line(const Selection& selection, const CampaignFinding& finding) {
   if (!finding.reproducer_file.empty()) {
     return fmt::format("{} replay {}", selection.program, shell_word(finding.reproducer_file));
   }
-  return finding.verdict == "nondeterminism" ? selection.reproduce_twice(finding.seed)
-                                             : selection.reproduce(finding.seed);
+  return classify(finding) == SearchOutcome::kNondeterminism
+             ? selection.reproduce_twice(finding.seed)
+             : selection.reproduce(finding.seed);
 }
 
 std::vector<std::string> drawn_for(const Selection& selection, uint64_t seed) {

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/driver/outcome.h"
 #include "sim/explore/campaign/campaign.h"
 #include "sim/explore/campaign/groups.h"
 #include "sim/explore/campaign/shard.h"
@@ -28,17 +29,12 @@ struct Hunt {
   bool shrinks = false;                    // reproducers are shrunk after the report
 };
 
-// The number of seeds of a hunt without --seeds: unlimited in practice.
-inline constexpr uint64_t kEndlessSeeds = uint64_t{1} << 30;
-
 // Whether an explorer other than the uniform one chose the runs.
 bool is_guided(const Hunt& hunt);
 
 Json hunt_json(const Hunt& hunt, std::string_view revision);
 std::string hunt_text(const Hunt& hunt, const Context& context);
 
-// Whether the hunt itself failed, so that the absence of findings proves nothing.
-bool has_failed(const CampaignResult& result);
 // The reason why the hunt failed, as a sentence. Empty if it did not fail.
 std::string why_it_failed(const Hunt& hunt);
 // A sentence for each of the first few seeds that were scheduled but have no result.
@@ -47,8 +43,6 @@ std::vector<std::string> lost_sentences(const Hunt& hunt);
 // The findings, grouped by probable bug.
 std::vector<Group> groups_of(const Hunt& hunt);
 
-// "seed 3", or "trial 3".
-std::string name_of_run(const CampaignFinding& finding);
 // The command that reproduces the finding.
 std::string reproduce_line(const Selection& selection, const CampaignFinding& finding);
 // The settings that the seed draws, each as "path=value".

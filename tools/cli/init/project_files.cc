@@ -13,8 +13,8 @@
 
 #include "sim/core/check.h"
 #include "sim/core/join.h"
-#include "tools/cli/common/output_file.h"
-#include "tools/cli/common/scenario_files.h"
+#include "sim/driver/files/output_file.h"
+#include "sim/driver/load/scenario_files.h"
 
 namespace seedbed::init {
 namespace {

@@ -1,11 +1,12 @@
-// Stand-ins for seedbed::cli_optional.
+// Stand-ins for seedbed::cli_optional and seedbed::driver_optional.
 #include <utility>
 
+#include "sim/driver/bundle/bundles.h"
+#include "sim/driver/flaky/suite/rebuild.h"
 #include "tools/cli/bundle/verb.h"
 #include "tools/cli/check/history.h"
 #include "tools/cli/common/partial_program.h"
 #include "tools/cli/common/scenario_source.h"
-#include "tools/cli/common/surroundings/bundles.h"
 #include "tools/cli/compose/files.h"
 #include "tools/cli/coverage/code_coverage.h"
 #include "tools/cli/exec/command.h"
@@ -29,7 +30,8 @@ int verify_certificate(const std::string&, const std::optional<std::string>&, bo
   throw PartsNotLinked();
 }
 
-LoadedScenario load_compose_scenario(const ScenarioFile&, const Context&, TypedSettings) {
+LoadedScenario load_compose_scenario(const ScenarioFile&, const Context&, TypedSettings,
+                                     const Variables&) {
   throw PartsNotLinked();
 }
 
@@ -43,9 +45,12 @@ int print_compose_project(const ComposeArguments&, const Context&) { throw Parts
 int run_exec(const ExecArguments&, const Context&) { throw PartsNotLinked(); }
 
 int pack_reproducer(const PackArguments&, const Context&) { throw PartsNotLinked(); }
-std::string enter_bundle(const std::string&) { throw PartsNotLinked(); }
-void put_on_top(const Reproducer&, const std::string&) { throw PartsNotLinked(); }
-std::vector<std::string> gaps_of_bundle() { return {}; }
+std::string reproducer_in_bundle(const std::string&) { throw PartsNotLinked(); }
+void use_bundle(const std::string&, const std::vector<std::string>&, Scenario&) {
+  throw PartsNotLinked();
+}
+std::vector<std::string> gaps_of_bundle(const Scenario&) { return {}; }
+Rebuilt rebuild_test(Reproducer&, const std::filesystem::path&) { throw PartsNotLinked(); }
 
 int learn::carry_out(const std::string&, const LearnArguments&, const Context&) {
   throw PartsNotLinked();
@@ -59,11 +64,11 @@ int run_real(const RealRunArguments&, const Selection&, uint64_t, bool, const Co
 
 int serve_scenario(const ServeArguments&, const Context&) { throw PartsNotLinked(); }
 
-int debug_replay(const std::string&, const DebugArguments&, const Context&) {
+int debug_replay(const DebuggedFile&, const DebugArguments&, const Context&) {
   throw PartsNotLinked();
 }
 
-int inspect_replay(const std::string&, const InsideArguments&, const Context&) {
+int inspect_replay(const DebuggedFile&, const InsideArguments&, const Context&) {
   throw PartsNotLinked();
 }
 
@@ -72,7 +77,7 @@ CodeCoverage::CodeCoverage(CoverageArguments arguments, const std::vector<Scenar
     : arguments_(std::move(arguments)) {
   if (is_wanted()) throw PartsNotLinked();
 }
-void CodeCoverage::start() {}
+guest::BlockWatcher* CodeCoverage::start() { return nullptr; }
 void CodeCoverage::finish(uint64_t) {}
 std::string CodeCoverage::text() const { return ""; }
 void CodeCoverage::add_to(Json&) const {}

@@ -3,13 +3,11 @@
 // without programs. The others throw.
 #include "sim/compose/host_databases.h"
 #include "sim/guest/catalogue/catalogue.h"
-#include "sim/guest/data/disk_callers.h"
 #include "sim/guest/environment.h"
 #include "sim/guest/file_tree.h"
 #include "sim/guest/guest.h"
 #include "sim/guest/run_inputs.h"
 #include "sim/guest/run_state.h"
-#include "sim/guest/strace/strace.h"
 #include "sim/guest/trace/launch.h"
 #include "sim/image/account.h"
 #include "sim/image/image.h"
@@ -19,21 +17,11 @@
 
 namespace seedbed::guest {
 
-CallLog take_last_log() { return {}; }
-std::shared_ptr<const OutputLog> last_output() { return nullptr; }
+std::shared_ptr<const OutputLog> output_in(const std::shared_ptr<ProgramResults>&) {
+  return nullptr;
+}
 std::string first_difference(const CallLog&, const CallLog&) { return ""; }
 
-DiskCallers::DiskCallers() = default;
-DiskCallers::~DiskCallers() = default;
-DiskCaller DiskCallers::take() { return {}; }
-
-KeepFiles::KeepFiles(std::string) { throw PartsNotLinked(); }
-KeepFiles::~KeepFiles() = default;
-
-Strace::Strace(std::string) { throw PartsNotLinked(); }
-void Strace::stop() {}
-
-const RunInputs& last_inputs() { throw PartsNotLinked(); }
 MachineFacts facts_of_machine() { throw PartsNotLinked(); }
 bool may_use_rdrand(const std::string&) { throw PartsNotLinked(); }
 std::optional<SourceSite> source_of_site(const std::string&, uint64_t) { throw PartsNotLinked(); }

@@ -9,9 +9,9 @@
 #include <map>
 
 #include "sim/core/join.h"
+#include "sim/driver/files/output_file.h"
 #include "sim/run/suggest.h"
 #include "sim/run/text_error.h"
-#include "tools/cli/common/output_file.h"
 #include "tools/cli/common/selection.h"
 
 namespace seedbed::learn {

@@ -1,9 +1,9 @@
 // seedbed learn grade: scores one folder against the exercise that it names.
 #include <fmt/format.h>
 
+#include "sim/driver/files/output_file.h"
 #include "sim/report/text.h"
 #include "tools/cli/common/json.h"
-#include "tools/cli/common/output_file.h"
 #include "tools/cli/common/selection.h"
 #include "tools/cli/common/text.h"
 #include "tools/cli/learn/grade_formats.h"

@@ -7,11 +7,11 @@
 #include <string>
 #include <vector>
 
+#include "sim/driver/files/output_file.h"
 #include "sim/guest/guest.h"
 #include "sim/history/printable.h"
 #include "sim/report/text.h"
 #include "tools/cli/common/interrupt.h"
-#include "tools/cli/common/output_file.h"
 #include "tools/cli/learn/grade_formats.h"
 #include "tools/cli/learn/solutions.h"
 #include "tools/cli/learn/verbs.h"

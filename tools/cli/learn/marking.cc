@@ -9,13 +9,13 @@
 #include "sim/child/child.h"
 #include "sim/child/command.h"
 #include "sim/core/hash.h"
+#include "sim/driver/load/program_files.h"
 #include "sim/explore/last_words.h"
 #include "sim/explore/replay/limit_endings.h"
 #include "sim/explore/twice.h"
 #include "sim/guest/run_state.h"
 #include "sim/report/text.h"
 #include "sim/run/roles/program_roles.h"
-#include "tools/cli/common/program_files.h"
 #include "tools/cli/common/selection.h"
 #include "tools/cli/learn/design.h"
 #include "tools/cli/learn/exercise_folder.h"
@@ -113,7 +113,8 @@ Mark describe_failure(const Scenario& scenario, const RunResult& result, const A
       failure(result.reason_check.empty() ? "Progress" : result.reason_check, result.reason);
   mark.set_is_error(is_fault_of_exercise(scenario, result));
   mark.set_seed(result.seed);
-  if (const std::filesystem::path file = guest::file_written_in_last_run(); !file.empty()) {
+  if (result.programs != nullptr && !result.programs->written_file.empty()) {
+    const std::filesystem::path file = result.programs->written_file;
     mark.set_wrote_files(true);
     *mark.mutable_message() +=
         fmt::format(" ({} is private to its node, until a crash)", file.filename().string());

@@ -8,9 +8,9 @@
 #include <string>
 #include <vector>
 
+#include "sim/driver/load/scenario_files.h"
 #include "sim/report/text.h"
 #include "tools/cli/common/interrupt.h"
-#include "tools/cli/common/scenario_files.h"
 #include "tools/cli/common/text.h"
 #include "tools/cli/learn/exercise_folder.h"
 #include "tools/cli/learn/solutions.h"

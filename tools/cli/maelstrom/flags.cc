@@ -14,7 +14,7 @@
 #include "sim/core/check.h"
 #include "sim/core/join.h"
 #include "sim/core/strings.h"
-#include "tools/cli/common/scenario_files.h"
+#include "sim/driver/load/scenario_files.h"
 #include "tools/cli/common/verb.h"
 #include "tools/cli/help.h"
 

@@ -8,7 +8,7 @@
 #include <chrono>
 #include <ctime>
 
-#include "tools/cli/common/output_file.h"
+#include "sim/driver/files/output_file.h"
 
 namespace seedbed::maelstrom {
 namespace {

@@ -7,6 +7,7 @@
 
 #include "sim/core/check.h"
 #include "sim/core/join.h"
+#include "sim/driver/files/output_file.h"
 #include "sim/history/formats/format.h"
 #include "sim/real/process_faults.h"
 #include "sim/real/real_run.h"
@@ -15,7 +16,6 @@
 #include "sim/run/plan/nodes.h"
 #include "sim/run/plan/phases.h"
 #include "tools/cli/common/interrupt.h"
-#include "tools/cli/common/output_file.h"
 #include "tools/cli/common/text.h"
 #include "tools/cli/real/local_cluster.h"
 

@@ -14,24 +14,24 @@
 
 #include "sim/child/real_deadline.h"
 #include "sim/core/check.h"
+#include "sim/driver/files/reproducer_files.h"
+#include "sim/driver/load/named_programs.h"
 #include "sim/explore/explain/likelihood.h"
 #include "sim/explore/record.h"
-#include "sim/explore/replay/variables.h"
 #include "sim/report/explain/account.h"
 #include "sim/report/sections.h"
 #include "sim/report/text.h"
 #include "sim/run/plan/subject.h"
 #include "sim/run/recheck.h"
+#include "sim/run/roles/scenario_inputs.h"
 #include "sim/trace/frame.h"
 #include "tools/cli/common/arguments.h"
 #include "tools/cli/common/crash.h"
 #include "tools/cli/common/interrupt.h"
 #include "tools/cli/common/json.h"
-#include "tools/cli/common/named_programs.h"
 #include "tools/cli/common/page_file.h"
 #include "tools/cli/common/reproducers.h"
 #include "tools/cli/common/selection.h"
-#include "tools/cli/common/surroundings/surroundings.h"
 #include "tools/cli/common/text.h"
 #include "tools/cli/common/verb.h"
 
@@ -75,14 +75,14 @@ ExplainSubject subject_of_file(const ExplainArguments& arguments, const Context&
   const std::string content = read_run_file(path);
   ExplainSubject subject{.has_script = true, .reproduce = replay_command(path, context)};
   if (content.starts_with(kTraceMagic)) {
-    const RecordedRun recorded = recorded_run(TraceReader(content, path), context.protocols);
+    TraceReader reader(content, path);
+    const RecordedRun recorded = prepare_replay(reader, context.protocols);
     subject.reproducer = {.scenario = recorded.scenario,
                           .seed = recorded.seed,
                           .script = recorded.script.value_or(run::Script())};
     subject.has_script = recorded.script.has_value();
   } else {
     subject.reproducer = read_reproducer(path, context);
-    restore_variables(subject.reproducer.manifest, subject.reproducer.scenario);
   }
   require_servers(subject.reproducer.scenario, path);
   return subject;
@@ -255,18 +255,20 @@ int say_first_run_is_unfinished(FailingRun run, bool json) {
 
 FailingRun examine_subject(Runner& runner, const ExplainSubject& subject, bool json,
                            std::chrono::steady_clock::time_point end, const Context& context) {
-  const Reproducer& given = subject.reproducer;
+  Reproducer given = subject.reproducer;
   if (given.scenario.data.real_time())
     throw ConfigError("a run in real time cannot be repeated, so it cannot be explained");
   CrashReport report = report_crash(given.scenario, given.seed, subject.reproduce, context, json);
   report.mute();
   const std::string& revision = context.program.revision;
   RealDeadline deadline(end - std::chrono::steady_clock::now());
-  if (subject.has_script) return examine(runner, given, revision);
+  own_inputs(given.scenario).deadline = &deadline;
   RunResult result;
-  const Reproducer recorded = record(runner, given.scenario, given.seed, revision, &result);
-  if (RealDeadline::has_struck()) return {.result = result, .is_cut_off = true};
-  return examine(runner, recorded, revision);
+  if (!subject.has_script) given = record(runner, given.scenario, given.seed, revision, &result);
+  if (deadline.has_struck()) return {.result = result, .is_cut_off = true};
+  FailingRun run = examine(runner, given, revision);
+  run.reproducer.scenario.inputs = subject.reproducer.scenario.inputs;
+  return run;
 }
 
 // Nothing if the time runs out.
@@ -278,8 +280,10 @@ std::optional<Reproducer> passing_reproducer(Runner& runner, const FailingRun& r
                      .script = script,
                      .origin = run.reproducer.origin};
   RealDeadline deadline(end - std::chrono::steady_clock::now());
+  own_inputs(passing.scenario).deadline = &deadline;
   const RunResult result = replay(runner, passing, {.log_choices = true});
-  if (RealDeadline::has_struck()) return std::nullopt;
+  passing.scenario.inputs = run.reproducer.scenario.inputs;
+  if (deadline.has_struck()) return std::nullopt;
   note_result(passing, result, run.reproducer.revision);
   passing.script = runner.script();
   return passing;

@@ -11,8 +11,9 @@
 
 #include "sim/core/check.h"
 #include "sim/core/join.h"
+#include "sim/driver/cycle.h"
+#include "sim/driver/replay/present_scenario.h"
 #include "sim/report/text.h"
-#include "sim/run/plan/subject.h"
 #include "sim/run/roles/program_roles.h"
 #include "tools/cli/ci/junit_format.h"
 #include "tools/cli/ci/paths.h"
@@ -22,13 +23,10 @@
 #include "tools/cli/common/context.h"
 #include "tools/cli/common/interrupt.h"
 #include "tools/cli/common/json.h"
-#include "tools/cli/common/named_programs.h"
 #include "tools/cli/common/partial_program.h"
 #include "tools/cli/common/reproducers.h"
-#include "tools/cli/common/scenario_origin.h"
 #include "tools/cli/common/selection.h"
 #include "tools/cli/common/verb.h"
-#include "tools/cli/cycle/cycle.h"
 
 namespace seedbed {
 namespace {
@@ -46,15 +44,11 @@ struct RegressArguments {
 };
 
 // One kept reproducer, and what came of it.
-struct RegressRow {
+struct RegressRow : KeptResult {
   fs::path file;
   std::string name;  // its path below the directory
   std::string check;
-  RegressionResult result{};
-  bool has_programs = false;
-  bool is_unusable = false;  // its scenario is invalid, or lacks a program
-  std::string remark{};      // about its scenario
-  std::string recorded{};    // the file that --record has written
+  std::string recorded{};  // the file that --record has written
   std::chrono::milliseconds time{};
 };
 
@@ -67,11 +61,13 @@ std::string_view outcome(const RegressRow& row) {
 }
 
 // What was run in place of the recorded run; empty if nothing has changed.
-std::string what_was_run(const RegressionResult& result) {
+std::string what_was_run(const RegressRow& row) {
+  const RegressionResult& result = row.result;
   if (!result.changed) return "";
-  const std::string_view cause = result.scenario_changed
-                                     ? "the scenario has changed: ran the present one"
-                                     : "the program has changed: ran it";
+  const std::string_view cause =
+      result.scenario_changed ? "the scenario has changed: ran the present one"
+      : row.programs_changed  ? "the program has changed: ran it"
+                              : "the run is not the recorded one: ran the program";
   return fmt::format("{} with the recorded faults{}", cause,
                      result.nearby_runs == 0
                          ? ""
@@ -80,8 +76,11 @@ std::string what_was_run(const RegressionResult& result) {
 
 // The lines that follow the sentence about a reproducer.
 std::vector<std::string> details_of(const RegressRow& row) {
-  std::vector<std::string> lines{what_was_run(row.result), row.remark};
+  std::vector<std::string> lines{what_was_run(row), row.remark};
   std::erase(lines, "");
+  if (!row.restored.empty())
+    lines.push_back("restored the recorded " + join_with(row.restored, ", "));
+  lines.insert(lines.end(), row.differences.begin(), row.differences.end());
   for (const std::string& gap : row.result.gaps) lines.push_back("warning: " + gap);
   const std::vector<std::string>& stale = row.result.stale_lines;
   // A program's script has a line for each switch of threads.
@@ -92,13 +91,14 @@ std::vector<std::string> details_of(const RegressRow& row) {
 }
 
 // The command that shows the failure again. The file itself does not if it was found in a nearby
-// schedule, or with another scenario.
+// schedule, or with another scenario or other programs.
 std::string command_for(const RegressRow& row, const Context& context) {
   const RegressionResult& result = row.result;
   const std::string program = portable_program(context);
   const std::string file = shell_word(from_current_folder(row.file));
   if (!row.recorded.empty()) return fmt::format("{} replay {}", program, shell_word(row.recorded));
-  if (result.nearby_runs == 0 && !result.scenario_changed && !row.is_unusable)
+  if (result.nearby_runs == 0 && !result.scenario_changed && !row.is_unusable &&
+      !row.has_other_programs)
     return fmt::format("{} replay {}", program, file);
   const bool is_far = result.nearby_runs > RegressionOptions().nearby;
   return fmt::format("{} regress {}{}{}", program, file,
@@ -151,6 +151,9 @@ Json row_json(const RegressRow& row) {
   if (result.failing) json = with_diagnosis(std::move(json), result.run.diagnosis);
   json["changed"] = result.changed;
   json["scenario_changed"] = result.scenario_changed;
+  json["programs_changed"] = row.programs_changed;
+  json["other_failure"] = result.is_other_failure;
+  json["restored_variables"] = row.restored;
   json["nearby_runs"] = result.nearby_runs;
   json["warnings"] = result.gaps;
   if (!row.remark.empty()) json["remark"] = row.remark;
@@ -197,22 +200,9 @@ std::string heading(const fs::path& directory, size_t files, bool built_in,
   const std::string count = count_text(files, "reproducer");
   if (!built_in) return fmt::format("Replaying {} in {}", count, directory.string());
   const std::string& name = context.program.name;
-  return fmt::format("Replaying {}'s own {}, not yours: there is no {} here. They are in {}",
-                     name == Program().name ? "Seedbed" : name, count, kProjectReproducers,
-                     directory.string());
-}
-
-void check_programs(Cycle& cycle, const Reproducer& reproducer, uint32_t nearby,
-                    const Context& context, RegressRow& row) {
-  try {
-    const std::optional<Scenario> present = present_scenario(reproducer, context);
-    if (!present) row.remark = remark_on_scenario(reproducer, context);
-    if (!present) require_servers(reproducer.scenario);
-    row.result = cycle.replay(reproducer, present ? *present : reproducer.scenario, nearby);
-  } catch (const ConfigError& error) {
-    row.is_unusable = true;
-    row.result.what = fmt::format("cannot run: {}", error.what());
-  }
+  return fmt::format("Replaying {}'s own {}, not yours: there is no {} or {} here. They are in {}",
+                     name == Program().name ? "Seedbed" : name, count, kUsersReproducers,
+                     kProjectReproducers, directory.string());
 }
 
 // Writes the failing run of the row into `folder`, under the name of its reproducer.
@@ -226,19 +216,12 @@ void record_failing_run(const fs::path& folder, RegressRow& row) {
 }
 
 RegressRow check_file(Cycle& cycle, const fs::path& file, const fs::path& directory,
-                      uint32_t nearby, const Context& context) {
+                      const KeptOptions& options) {
   const auto began = std::chrono::steady_clock::now();
-  const Reproducer reproducer = read_reproducer(file.string(), context);
-  RegressRow row{.file = file,
-                 .name = file == directory ? file.filename() : file.lexically_relative(directory),
-                 .check = reproducer.check};
-  row.has_programs =
-      subject_of(reproducer.scenario).is_users_code && reproducer.scenario.mutant.empty();
-  if (row.has_programs) {
-    check_programs(cycle, reproducer, nearby, context, row);
-  } else {
-    row.result = cycle.replay(reproducer, reproducer.scenario);
-  }
+  const StoredReproducer stored = read_stored(file, cycle.context().protocols);
+  RegressRow row{cycle.replay(stored, options), file,
+                 file == directory ? file.filename() : file.lexically_relative(directory),
+                 stored.reproducer.check};
   row.time =
       std::chrono::round<std::chrono::milliseconds>(std::chrono::steady_clock::now() - began);
   return row;
@@ -248,9 +231,9 @@ int exit_code_of_rows(const std::vector<RegressRow>& rows) {
   if (interrupted()) return kExitInterrupted;
   int code = kExitExpected;
   for (const RegressRow& row : rows) {
-    if (row.result.ok) continue;
-    if (!row.is_unusable && !row.result.inconclusive) return kExitFinding;
-    code = std::max<int>(code, row.is_unusable ? kExitUsage : kExitInconclusive);
+    const int own = row.is_unusable ? kExitUsage : exit_code(classify(row.result));
+    if (own == kExitFinding) return own;
+    code = std::max(code, own);
   }
   return code;
 }
@@ -282,7 +265,7 @@ void write_regress_reports(const std::vector<RegressRow>& rows, const ReportArgu
     const Alert alert = regression_alert(row, context);
     suite.cases.push_back(regression_case(row, alert));
     add_gaps_of_row(row, suite, alerts);
-    if (row.result.changed) suite.properties.emplace_back(row.name, what_was_run(row.result));
+    if (row.result.changed) suite.properties.emplace_back(row.name, what_was_run(row));
     if (!row.result.ok) alerts.all.push_back(alert);
     if (row.result.inconclusive) alerts.warnings.push_back(row.name + ": " + alert.message);
     if (row.is_unusable) alerts.failure = row.name + ": " + alert.message;
@@ -303,25 +286,44 @@ void require_protocols_of(const std::vector<fs::path>& files, const Context& con
   if (context.program.other_protocols.empty()) return;
   for (const fs::path& file : files) {
     try {
-      present_scenario(read_reproducer(file.string(), context), context);
+      present_scenario(read_stored(file, context.protocols).reproducer, context.driver());
     } catch (const ConfigError& error) {  // any other error is reported in the file's turn
       require_linked(error, context.program);
     }
   }
 }
 
+struct RegressFiles {
+  fs::path directory;  // the names in the report count from here
+  std::vector<fs::path> files;
+  bool is_built_in = false;
+};
+
+RegressFiles files_to_regress(const RegressArguments& arguments, const Context& context) {
+  const auto files_in = [](const fs::path& path) {
+    std::error_code error;
+    std::vector<fs::path> files = fs::is_regular_file(path, error)
+                                      ? std::vector{path}
+                                      : reproducers_in(path, SubFolders::kSearched, error);
+    if (error) throw ConfigError(fmt::format("{}: {}", path.string(), error.message()));
+    return files;
+  };
+  if (arguments.directory) return {*arguments.directory, files_in(*arguments.directory)};
+  if (!fs::is_directory(kUsersReproducers)) {
+    const fs::path kept = kept_reproducers(context);
+    return {kept, files_in(kept), kept != kProjectReproducers};
+  }
+  std::vector<fs::path> files = files_in(kUsersReproducers);
+  if (!fs::is_directory(kProjectReproducers)) return {kUsersReproducers, files};
+  for (const fs::path& file : files_in(kProjectReproducers)) files.push_back(file);
+  return {".", files};
+}
+
 int regress(const RegressArguments& arguments, const Context& context) {
-  const fs::path directory =
-      arguments.directory ? fs::path(*arguments.directory) : kept_reproducers(context);
-  const bool built_in = !arguments.directory && directory != kProjectReproducers;
   const auto nearby = static_cast<uint32_t>(
       arguments.nearby ? parse_count("--nearby", *arguments.nearby, 1, kMaxNearby)
                        : RegressionOptions().nearby);
-  std::error_code error;
-  const std::vector<fs::path> files = fs::is_regular_file(directory, error)
-                                          ? std::vector{directory}
-                                          : reproducers_in(directory, SubFolders::kSearched, error);
-  if (error) throw ConfigError(fmt::format("{}: {}", directory.string(), error.message()));
+  const auto [directory, files, built_in] = files_to_regress(arguments, context);
   if (files.empty()) {
     fmt::print(stderr, "{}: error: {}: there is no {} file to replay\n", context.program.name,
                directory.string(), kReproducerSuffix);
@@ -336,10 +338,12 @@ int regress(const RegressArguments& arguments, const Context& context) {
   std::vector<RegressRow> rows;
   Json rows_json = Json::array();
   size_t failed = 0;
-  Cycle cycle(context);
+  Cycle cycle(context.driver());
+  const KeptOptions options{.code = {.build_folder = arguments.record.value_or("")},
+                            .nearby = nearby};
   for (const fs::path& file : files) {
     if (interrupted()) break;
-    RegressRow& row = rows.emplace_back(check_file(cycle, file, directory, nearby, context));
+    RegressRow& row = rows.emplace_back(check_file(cycle, file, directory, options));
     if (arguments.record && row.result.failing) record_failing_run(*arguments.record, row);
     failed += row.result.ok ? 0 : 1;
     rows_json.push_back(row_json(row));
@@ -372,7 +376,8 @@ void add_regress(CLI::App& app, const Context& context, Command* chosen) {
                "  seedbed regress findings --junit report.xml\n"
                "  seedbed regress scenarios/regressions --json");
   verb.add_option("DIR", arguments->directory,
-                  "A folder of reproducers, or one reproducer [scenarios/regressions, or else "
+                  "A folder of reproducers, or one reproducer [seedbed_reproducers and "
+                  "scenarios/regressions, or else "
                   "those that came with this program]");
   start_group(verb, "Your own programs");
   verb.add_option("--nearby", arguments->nearby,

@@ -10,12 +10,14 @@
 #include <optional>
 #include <utility>
 
+#include "sim/driver/files/output_file.h"
+#include "sim/driver/files/reproducer_files.h"
+#include "sim/driver/load/named_programs.h"
 #include "sim/explore/expectation.h"
 #include "sim/explore/record.h"
 #include "sim/explore/replay/byte_comparison.h"
 #include "sim/explore/replay/differences.h"
 #include "sim/explore/replay/limit_endings.h"
-#include "sim/explore/replay/variables.h"
 #include "sim/report/event_log.h"
 #include "sim/report/sections.h"
 #include "sim/run/plan/subject.h"
@@ -24,22 +26,18 @@
 #include "tools/cli/common/context.h"
 #include "tools/cli/common/crash.h"
 #include "tools/cli/common/json.h"
-#include "tools/cli/common/named_programs.h"
-#include "tools/cli/common/output_file.h"
 #include "tools/cli/common/page_file.h"
-#include "tools/cli/common/program_files.h"
 #include "tools/cli/common/reproducers.h"
+#include "tools/cli/common/secret_warning.h"
 #include "tools/cli/common/selection.h"
-#include "tools/cli/common/surroundings/bundles.h"
-#include "tools/cli/common/surroundings/surroundings.h"
 #include "tools/cli/common/text.h"
 #include "tools/cli/common/trace_file.h"
 #include "tools/cli/common/verb.h"
 #include "tools/cli/run/compared_bytes.h"
 #include "tools/cli/run/debug/debug_at.h"
 #include "tools/cli/run/debug/inside.h"
+#include "tools/cli/run/observer_options.h"
 #include "tools/cli/run/replay_reproducer.h"
-#include "tools/cli/run/strace_option.h"
 
 namespace seedbed {
 namespace {
@@ -55,10 +53,7 @@ struct Replayed {
   Differences differences;    // between their manifests, if the runs differ
 };
 
-void require_whole(TraceReader& reader) {
-  TraceEvent event;
-  while (reader.next(&event)) {
-  }
+void require_whole(const TraceReader& reader) {
   if (!reader.complete()) {
     throw ConfigError(fmt::format("{}; record it again with seed {}", reader.ending(),
                                   seed_text(reader.header().seed())));
@@ -72,8 +67,7 @@ const run::Script* script_of(const RecordedRun& recorded) {
 // Compares the bytes of a replay whose hash is the recorded one. Its events can then differ from
 // the recorded ones only in their contents.
 void compare_contents(Replayed& replayed, const Scenario& scenario, const trace::Footer& footer) {
-  ByteComparison bytes =
-      compare_bytes(footer.output(), output_of_last_run(scenario, replayed.result));
+  ByteComparison bytes = compare_bytes(footer.output(), output_of_run(scenario, replayed.result));
   if (const auto& split = replayed.divergence; split && bytes.difference.empty())
     bytes.difference = fmt::format("event {} differs, in: {}", split->position, split->fields);
   if (!bytes.doubt.empty()) replayed.divergence.reset();
@@ -81,7 +75,7 @@ void compare_contents(Replayed& replayed, const Scenario& scenario, const trace:
 }
 
 Replayed run_again(const RecordedRun& recorded, const TraceFile& original,
-                   const trace::Footer& footer) {
+                   const trace::Footer& footer, ObserverOptions& observers) {
   constexpr uint64_t kOtherMemory = 0x9e3779b9;
   Replayed replayed;
   replayed.lacks_digest = !footer.has_output();
@@ -90,7 +84,8 @@ Replayed run_again(const RecordedRun& recorded, const TraceFile& original,
     std::string& trace = replayed.trace;
     trace.clear();
     replayed.result =
-        record_run(runner, recorded.scenario, recorded.seed, {.revision = recorded.revision},
+        record_run(runner, salt == 0 ? observers.watching(recorded.scenario) : recorded.scenario,
+                   recorded.seed, {.revision = recorded.revision},
                    [&](std::string_view bytes) { trace += bytes; },
                    {.script = script_of(recorded), .salt = salt});
     replayed.divergence =
@@ -100,7 +95,7 @@ Replayed run_again(const RecordedRun& recorded, const TraceFile& original,
     if (replayed.differs()) break;
   }
   if (replayed.differs() && footer.has_manifest())
-    replayed.differences = compare_with_last_run(footer.manifest(), recorded.scenario);
+    replayed.differences = differences_from(footer.manifest(), recorded.scenario, replayed.result);
   return replayed;
 }
 
@@ -168,7 +163,7 @@ void print(const Replayed& replayed, SameCode same, const RecordedRun& recorded,
   if (!replayed.differs()) return;
   std::vector<std::string> causes = replayed.differences.lines();
   if (subject_of(recorded.scenario).is_users_code && replayed.differences.likely.empty())
-    causes.push_back(doubt_about_rdrand(recorded.scenario));
+    causes.push_back(doubt_about_rdrand(recorded.scenario, replayed.result));
   std::erase(causes, "");
   fmt::print("{}\n{}", labelled_lines("cause", causes),
              replayed.divergence ? replayed.divergence->text() : replayed.bytes.difference + "\n");
@@ -177,10 +172,9 @@ void print(const Replayed& replayed, SameCode same, const RecordedRun& recorded,
 int replay_trace(const ReplayArguments& arguments, const std::string& content, OutputFile* trace,
                  const Context& context) {
   TraceReader reader(content, arguments.trace);
-  const RecordedRun recorded = recorded_run(reader, context.protocols);
+  const RecordedRun recorded = prepare_replay(reader, context.protocols);
   require_whole(reader);
   require_servers(recorded.scenario, arguments.trace);
-  restore_variables(reader.footer()->manifest(), recorded.scenario);
   const SameCode same = same_code(reader.header(), context);
   const std::string again = replay_command(arguments.trace, context);
   PageFile page(arguments.html, arguments.json);
@@ -188,12 +182,10 @@ int replay_trace(const ReplayArguments& arguments, const std::string& content, O
   {
     const CrashReport report =
         report_crash(recorded.scenario, recorded.seed, again, context, arguments.json);
-    StraceOption strace(arguments.strace, recorded.scenario);
-    KeptFiles kept(arguments.keep_files, recorded.scenario);
-    const auto tap = page.tap_stderr();
-    replayed = run_again(recorded, {content, arguments.trace}, *reader.footer());
-    strace.finish();
-    kept.finish();
+    ObserverOptions observers({arguments.strace, arguments.keep_files, page.stderr_tap()},
+                              recorded.scenario);
+    replayed = run_again(recorded, {content, arguments.trace}, *reader.footer(), observers);
+    observers.finish();
     if (trace != nullptr) {
       Runner runner;
       record_run(runner, recorded.scenario, recorded.seed, provenance(context),
@@ -271,15 +263,16 @@ void add_replay(CLI::App& app, const Context& context, Command* chosen) {
   inside->add_to(verb);
   verb.callback([=, &context] {
     *chosen = [=, &context] {
-      for (const std::string& path : arguments->overlays)
-        put_on_top(read_reproducer(arguments->trace, context), path);
+      if (!arguments->overlays.empty() &&
+          !looks_like_reproducer(read_run_file(find_reproducer(arguments->trace, context))))
+        throw ConfigError("--overlay is for a bundle: see `pack --help`");
       if (inside->is_wanted()) {
         inside->validate();
-        return inspect_replay(arguments->trace, *inside, context);
+        return inspect_replay({arguments->trace, arguments->overlays}, *inside, context);
       }
       if (!debug->is_wanted()) return replay_file(*arguments, context);
       debug->validate();
-      return debug_replay(arguments->trace, *debug, context);
+      return debug_replay({arguments->trace, arguments->overlays}, *debug, context);
     };
   });
 }

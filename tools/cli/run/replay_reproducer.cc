@@ -3,27 +3,25 @@
 #include <fmt/format.h>
 
 #include "sim/core/join.h"
+#include "sim/driver/load/named_programs.h"
+#include "sim/driver/replay/present_scenario.h"
+#include "sim/driver/replay/reproduction.h"
 #include "sim/explore/expectation.h"
 #include "sim/explore/record.h"
-#include "sim/explore/replay/variables.h"
 #include "sim/report/event_log.h"
 #include "sim/report/text.h"
 #include "sim/run/plan/subject.h"
 #include "tools/cli/common/crash.h"
 #include "tools/cli/common/from_outside.h"
 #include "tools/cli/common/json.h"
-#include "tools/cli/common/named_programs.h"
 #include "tools/cli/common/page_file.h"
-#include "tools/cli/common/program_files.h"
 #include "tools/cli/common/reproducers.h"
-#include "tools/cli/common/scenario_origin.h"
+#include "tools/cli/common/secret_warning.h"
 #include "tools/cli/common/selection.h"
-#include "tools/cli/common/surroundings/surroundings.h"
 #include "tools/cli/common/text.h"
 #include "tools/cli/common/trace_file.h"
-#include "tools/cli/cycle/reproduction.h"
 #include "tools/cli/run/compared_bytes.h"
-#include "tools/cli/run/strace_option.h"
+#include "tools/cli/run/observer_options.h"
 
 namespace seedbed {
 namespace {
@@ -35,22 +33,21 @@ struct ShownReplay {
               const Context& context)
       : reproducer(shown), log(*shown.scenario.protocol), page(arguments.html, arguments.json) {
     FromOutside watcher(log);
-    StraceOption strace(arguments.strace, shown.scenario);
-    KeptFiles kept(arguments.keep_files, shown.scenario);
+    ObserverOptions observers({arguments.strace, arguments.keep_files, page.stderr_tap()},
+                              shown.scenario);
     {
       const CrashReport report =
           report_crash(shown.scenario, shown.seed, again, context, arguments.json);
-      const auto tap = page.tap_stderr();
       const RunOptions options{.watchers = {&watcher}, .script = &shown.script};
+      const Scenario watched = observers.watching(shown.scenario);
       Runner runner;
       result = arguments.html || arguments.new_trace
                    ? record_run(
-                         runner, shown.scenario, shown.seed, provenance(context),
+                         runner, watched, shown.seed, provenance(context),
                          [&](std::string_view bytes) { trace += bytes; }, options)
-                   : runner.run(shown.scenario, shown.seed, options);
+                   : runner.run(watched, shown.seed, options);
     }
-    strace.finish();
-    kept.finish();
+    observers.finish();
   }
 
   const Reproducer& reproducer;
@@ -63,6 +60,10 @@ struct ShownReplay {
 std::string remark_on_built_in(const Reproducer& reproducer, const RunResult& result,
                                const Context& context) {
   if (result.trace_hash == reproducer.trace_hash) return "the same run, event by event";
+  // Nearly every revision changes some detail of a run, which does not concern the reader.
+  if (reproducer.revision != context.program.revision && result.stale.empty() &&
+      !reproducer.check.empty() && shows(result, reproducer))
+    return "the recorded faults, with the recorded failure";
   return reproducer.revision == context.program.revision
              ? "another run than was recorded: the file has been changed since"
              : "another run than was recorded, with revision " + reproducer.revision;
@@ -72,7 +73,7 @@ std::string remark_on_built_in(const Reproducer& reproducer, const RunResult& re
 std::string remarks_on_replay(const Reproducer& reproducer, const RunResult& result,
                               const std::optional<Reproduction>& found, const Context& context) {
   std::string text = stale_text(reproducer.scenario, result);
-  if (const std::string remark = remark_on_scenario(reproducer, context); !remark.empty())
+  if (const std::string remark = remark_on_scenario(reproducer, context.driver()); !remark.empty())
     text += labelled_lines("changed", {remark});
   if (to_string(result.verdict) != reproducer.verdict)
     text += fmt::format("  recorded    {} {}\n", reproducer.verdict, reproducer.check);
@@ -135,7 +136,7 @@ void print_replay(const Reproducer& recorded, const ShownReplay& shown,
                       {"revision", recorded.revision}};
   json["stale"] = result.stale;
   compared.add_to(json);
-  if (found) found->add_to(json);
+  if (found) json["reproduction"] = reproduction_json(*found);
   if (found && subject_of(scenario).has_own_io)
     json["programs_changed"] = found->differences.programs_changed;
   if (arguments.new_trace) json["trace"] = *arguments.new_trace;
@@ -168,9 +169,11 @@ std::string stale_text(const Scenario& scenario, const RunResult& result) {
 
 int replay_reproducer(const ReplayArguments& arguments, const std::string& content,
                       OutputFile* trace, const Context& context) {
-  const Reproducer recorded = reproducer_in_text(content, arguments.trace, context);
+  const PreparedReplay ready =
+      prepare_replay(parse_stored(arguments.trace, content, context.protocols),
+                     RepeatRecordedRun{arguments.overlays}, context.driver());
+  const Reproducer& recorded = ready.reproducer;
   require_servers(recorded.scenario, arguments.trace);
-  std::vector<std::string> restored = restore_variables(recorded.manifest, recorded.scenario);
   const std::string file = shell_word(std::filesystem::absolute(arguments.trace).string());
   std::string again = fmt::format("{} replay {}", shell_word(context.command()), file);
   for (const std::string& path : arguments.overlays)
@@ -178,9 +181,8 @@ int replay_reproducer(const ReplayArguments& arguments, const std::string& conte
   std::optional<Reproduction> found;
   std::optional<ShownReplay> shown(std::in_place, recorded, arguments, again, context);
   if (subject_of(recorded.scenario).is_users_code) {
-    found = assess_replay(recorded, shown->result,
-                          changes_since_hash_lines(recorded.scenario, content), context);
-    found->restored = std::move(restored);
+    found = assess_replay(recorded, shown->result, ready.known_changes, context.driver());
+    found->restored = ready.restored;
   }
   if (found && found->nearby) {
     // The folder was empty before the first run.
@@ -211,6 +213,7 @@ int replay_reproducer(const ReplayArguments& arguments, const std::string& conte
     warn_of_secrets_in_trace(reproducer.scenario, trace->path(), context);
   }
   if (found && found->is_nondeterministic) return kExitNondeterminism;
+  if (found && found->bundle_is_short) return kExitInconclusive;
   const bool is_reproduced =
       found && found->was_failure && found->outcome != Reproduction::Outcome::kNotReproduced;
   if (!shown->result.stale.empty() && !is_reproduced) return kExitNothing;

@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
+#include "sim/driver/files/output_file.h"
 #include "sim/run/run.h"
 #include "tools/cli/common/context.h"
-#include "tools/cli/common/output_file.h"
 
 namespace seedbed {
 

@@ -6,6 +6,7 @@
 #include <optional>
 #include <utility>
 
+#include "sim/driver/files/output_file.h"
 #include "sim/explore/expectation.h"
 #include "sim/explore/record.h"
 #include "sim/explore/replay/byte_comparison.h"
@@ -20,21 +21,19 @@
 #include "tools/cli/common/crash.h"
 #include "tools/cli/common/from_outside.h"
 #include "tools/cli/common/json.h"
-#include "tools/cli/common/output_file.h"
 #include "tools/cli/common/page_file.h"
 #include "tools/cli/common/partial_program.h"
-#include "tools/cli/common/program_files.h"
 #include "tools/cli/common/reproducers.h"
 #include "tools/cli/common/scenario_origin.h"
+#include "tools/cli/common/secret_warning.h"
 #include "tools/cli/common/selection.h"
-#include "tools/cli/common/surroundings/surroundings.h"
 #include "tools/cli/common/text.h"
 #include "tools/cli/common/trace_file.h"
 #include "tools/cli/common/verb.h"
 #include "tools/cli/real/run_real.h"
 #include "tools/cli/run/compared_bytes.h"
+#include "tools/cli/run/observer_options.h"
 #include "tools/cli/run/small_run.h"
-#include "tools/cli/run/strace_option.h"
 
 namespace seedbed {
 namespace {
@@ -60,9 +59,10 @@ struct Executed {
   std::string difference;  // how the second run differed; empty if identical or not repeated
   ByteComparison bytes;
   bool repeated = false;
-  std::chrono::nanoseconds wall{};         // of the first run
-  std::chrono::nanoseconds repeat_wall{};  // of the second, which finds the caches warm
-  std::string trace;                       // of the first run, if a page is wanted
+  std::chrono::nanoseconds wall{};           // of the first run
+  std::chrono::nanoseconds repeat_wall{};    // of the second, which finds the caches warm
+  std::string trace;                         // of the first run, if a page is wanted
+  std::optional<Reproducer> recording = {};  // of the second run
 };
 
 // A run that ends as expected within this many events is always repeated: repeating it is cheap,
@@ -85,25 +85,22 @@ Executed execute(const RunArguments& arguments, const Selection& selection, uint
   RunOptions options;
   if (!arguments.json) options.watchers.push_back(&watcher);
   Executed executed{.scenario = resolve(selection.scenario, seed)};
-  StraceOption strace(arguments.strace, executed.scenario);
-  KeptFiles kept(arguments.keep_files, selection.scenario);
-  auto tap = page.tap_stderr();
+  ObserverOptions observers({arguments.strace, arguments.keep_files, page.stderr_tap()},
+                            executed.scenario);
   const auto begin = std::chrono::steady_clock::now();
   if (trace == nullptr && !arguments.html) {
-    executed.result = runner.run(selection.scenario, seed, options);
+    executed.result = runner.run(observers.watching(selection.scenario), seed, options);
   } else {
     const auto write = [&](std::string_view bytes) {
       if (trace != nullptr) trace->write(bytes);
       if (arguments.html) executed.trace += bytes;
     };
-    executed.result = record_run(runner, selection.scenario, seed, provenance(context), write,
-                                 std::move(options));
+    executed.result = record_run(runner, observers.watching(selection.scenario), seed,
+                                 provenance(context), write, std::move(options));
   }
   executed.wall = std::chrono::steady_clock::now() - begin;
   warn_of_futile_faults(executed.result, selection.scenario);
-  tap.reset();
-  strace.finish();
-  kept.finish();
+  observers.finish();
   executed.repeated = arguments.twice || is_worth_repeating(executed.scenario, executed.result);
   // JSON needs the events only to say what the servers wait for.
   if (arguments.json && lacks_progress(executed.result) && !executed.scenario.data.real_time()) {
@@ -113,7 +110,10 @@ Executed execute(const RunArguments& arguments, const Selection& selection, uint
   if (executed.repeated) {
     report.mute();
     const auto repeat_begin = std::chrono::steady_clock::now();
-    const SecondRun second = compare_with_second_run(runner, selection.scenario, executed.result);
+    const SecondRun second = compare_with_second_run(
+        runner, selection.scenario, executed.result,
+        arguments.record ? std::optional(context.program.revision) : std::nullopt);
+    executed.recording = second.recording;
     executed.difference = second.difference;
     executed.bytes = second.bytes;
     executed.repeat_wall = std::chrono::steady_clock::now() - repeat_begin;
@@ -169,7 +169,6 @@ Reproducer make_reproducer(const Selection& selection, uint64_t seed, const RunR
   if (recorded.trace_hash != result.trace_hash) {
     throw OutputError("the run was not the same when it was recorded: it is nondeterministic");
   }
-  note_origin(reproducer, selection);
   return reproducer;
 }
 
@@ -227,7 +226,10 @@ int run_once(const RunArguments& arguments, const Context& context) {
   page.write(executed.scenario, result, executed.trace, context,
              {.reproduce = selection.reproduce(seed)});
   if (arguments.record) {
-    write_reproducer(*arguments.record, make_reproducer(selection, seed, result, context));
+    Reproducer kept = executed.recording ? *executed.recording
+                                         : make_reproducer(selection, seed, result, context);
+    kept.origin = origin_of(selection);
+    write_reproducer(*arguments.record, kept);
   }
   if (!executed.difference.empty()) return kExitNondeterminism;
   return exit_code(judge(executed.scenario, result));

@@ -10,8 +10,8 @@
 #include <optional>
 
 #include "sim/core/check.h"
+#include "sim/driver/files/output_file.h"
 #include "sim/explore/replay/byte_comparison.h"
-#include "sim/explore/replay/variables.h"
 #include "sim/report/sections.h"
 #include "sim/report/text.h"
 #include "sim/run/plan/subject.h"
@@ -20,7 +20,6 @@
 #include "tools/cli/common/context.h"
 #include "tools/cli/common/interrupt.h"
 #include "tools/cli/common/json.h"
-#include "tools/cli/common/output_file.h"
 #include "tools/cli/common/reproducers.h"
 #include "tools/cli/common/selection.h"
 #include "tools/cli/common/text.h"
@@ -152,7 +151,6 @@ void print(const Shrunk& shrunk, const Reproducer& original, const std::string& 
 
 int shrink_file(const ShrinkArguments& arguments, const Context& context) {
   const Reproducer original = read_reproducer(arguments.reproducer, context);
-  restore_variables(original.manifest, original.scenario);
   const std::string path = out_path(arguments, original, context);
   const InterruptGuard guard;
   ShrinkOptions options{.revision = context.program.revision, .interrupted = interrupted};

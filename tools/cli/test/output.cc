@@ -60,9 +60,9 @@ void add_test_message(Page& page, const std::string& message) {
 
 }  // namespace
 
-ExitCode exit_code_of_test(const TestResult& test) { return facts_of(test.outcome).code; }
+ExitCode exit_code_of_test(const TestReport& test) { return facts_of(test.outcome).code; }
 
-Json test_json(const TestResult& test, const Selection& selection, const Context& context) {
+Json test_json(const TestReport& test, const Selection& selection, const Context& context) {
   Json replays = Json::array();
   for (const KeptReplay& replay : test.replays) {
     replays.push_back({{"file", replay.file},
@@ -87,7 +87,7 @@ Json test_json(const TestResult& test, const Selection& selection, const Context
   return facts_of(test.outcome).code == kExitFinding ? with_diagnosis(json, test.diagnosis) : json;
 }
 
-std::string test_junit(const TestResult& test, const Selection& selection, const Context& context) {
+std::string test_junit(const TestReport& test, const Selection& selection, const Context& context) {
   const OutcomeFacts facts = facts_of(test.outcome);
   const auto case_of_outcome = [&](const std::string& name) {
     if (test.outcome == TestOutcome::kPass) return JUnitCase{.name = name};
@@ -121,7 +121,7 @@ std::string test_junit(const TestResult& test, const Selection& selection, const
   return junit_document(context.program.name + " test", {suite});
 }
 
-std::string test_text(const TestResult& test, const Selection& selection, const Context& context) {
+std::string test_text(const TestReport& test, const Selection& selection, const Context& context) {
   const OutcomeFacts facts = facts_of(test.outcome);
   const Colour colour = facts.code == kExitExpected  ? Colour::kGreen
                         : facts.code == kExitFinding ? Colour::kRed

@@ -6,14 +6,14 @@
 #include "tools/cli/common/exit_code.h"
 #include "tools/cli/common/json.h"
 #include "tools/cli/common/selection.h"
-#include "tools/cli/test/test_plan.h"
+#include "tools/cli/test/test_report.h"
 
 namespace seedbed {
 
-Json test_json(const TestResult& test, const Selection& selection, const Context& context);
-std::string test_text(const TestResult& test, const Selection& selection, const Context& context);
+Json test_json(const TestReport& test, const Selection& selection, const Context& context);
+std::string test_text(const TestReport& test, const Selection& selection, const Context& context);
 // A case for each kept reproducer, one for the seeds, and a skipped one for each warning.
-std::string test_junit(const TestResult& test, const Selection& selection, const Context& context);
-ExitCode exit_code_of_test(const TestResult& test);
+std::string test_junit(const TestReport& test, const Selection& selection, const Context& context);
+ExitCode exit_code_of_test(const TestReport& test);
 
 }  // namespace seedbed

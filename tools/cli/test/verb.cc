@@ -12,13 +12,18 @@
 #include <vector>
 
 #include "sim/core/check.h"
+#include "sim/driver/replay/present_scenario.h"
+#include "sim/driver/test/test_plan.h"
 #include "sim/fault/catalogue.h"
+#include "sim/run/plan/subject.h"
 #include "tools/cli/common/interrupt.h"
+#include "tools/cli/common/partial_program.h"
+#include "tools/cli/common/reproducers.h"
+#include "tools/cli/common/scenario_origin.h"
 #include "tools/cli/common/verb.h"
 #include "tools/cli/hunt/arguments.h"
 #include "tools/cli/hunt/plan.h"
 #include "tools/cli/test/output.h"
-#include "tools/cli/test/test_plan.h"
 
 namespace seedbed {
 namespace {
@@ -59,7 +64,7 @@ std::filesystem::path folder_of_test(const TestArguments& arguments, const Conte
     if (arguments.reproducers->empty()) throw ConfigError("--reproducers is empty: name a folder");
     return *arguments.reproducers;
   }
-  const std::filesystem::path kept = "seedbed_reproducers";
+  const std::filesystem::path kept = kUsersReproducers;
   const ScenarioFile file =
       context.scenario_files(arguments.hunt.selection.directory).find(arguments.scenario);
   if (file.found_from_everywhere) return kept / file.name;
@@ -80,6 +85,21 @@ void detach_from_file(Selection& selection, const std::string& name) {
   for (run::CheckerProgram& checker : *data.mutable_checker()) make_relative(checker);
 }
 
+// Reading the kept reproducers also lets a partial program get their protocols in time.
+Variables made_up_secrets_in(const std::filesystem::path& folder, const Context& context) {
+  Variables secrets;
+  std::error_code ignored;  // the test reports all that is wrong with these files
+  for (const std::filesystem::path& file : reproducers_in(folder, SubFolders::kLeftOut, ignored)) {
+    try {
+      const Scenario kept = read_stored(file, context.protocols).reproducer.scenario;
+      if (subject_of(kept).is_users_code) secrets.merge(made_up_secrets_of(kept));
+    } catch (const ConfigError& error) {
+      require_linked(error, context.program);
+    }
+  }
+  return secrets;
+}
+
 Hunt hunt_of_test(const TestArguments& arguments, const Context& context) {
   HuntArguments given = arguments.hunt;
   if (arguments.seed) {
@@ -95,6 +115,7 @@ Hunt hunt_of_test(const TestArguments& arguments, const Context& context) {
   if (hunt.options.seeds == 0) {
     throw ConfigError(fmt::format("--seeds {}: an empty range", given.seeds.value_or("")));
   }
+  given.selection.made_up_secrets = made_up_secrets_in(folder_of_test(arguments, context), context);
   hunt.selections.push_back(select(context, given.selection, arguments.scenario));
   Scenario& scenario = hunt.selections.front().scenario;
   if (arguments.generated) detach_from_file(hunt.selections.front(), *arguments.generated);
@@ -111,7 +132,8 @@ int test_scenario(const TestArguments& arguments, const Context& context) {
   }
   check_report_files(arguments.hunt.reports);
   const InterruptGuard guard;
-  TestPlan plan{.hunt = hunt_of_test(arguments, context),
+  const Hunt hunt = hunt_of_test(arguments, context);
+  TestPlan plan{.hunt = hunt.options,
                 .folder = folder_of_test(arguments, context),
                 .replays_kept = !arguments.seed,
                 .gaps = parse_gap_policy(arguments.gaps),
@@ -119,9 +141,11 @@ int test_scenario(const TestArguments& arguments, const Context& context) {
                 .max_inconclusive_percent = parse_max_inconclusive(arguments.max_inconclusive)};
   if (!arguments.no_shrink)
     plan.shrink_time = parse_duration("--shrink-time", arguments.hunt.shrink_time);
-  const Selection selection = plan.hunt.selections.front();
+  const Selection& selection = hunt.selections.front();
+  if (!selection.file.empty()) plan.origin = origin_of(selection);
+  plan.lacks_env_file = selection.lacks_env_file;
   for (const std::string& fault : selection.optional_faults) plan.optional_faults.push_back(fault);
-  const TestResult test = run_test_cycle(std::move(plan), context);
+  const TestReport test = run_and_report(std::move(plan), hunt, context);
   fmt::print("{}", arguments.hunt.json ? dump(test_json(test, selection, context))
                                        : test_text(test, selection, context));
   write_report_files(arguments.hunt.reports, test_junit(test, selection, context), {},

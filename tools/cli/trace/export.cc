@@ -8,11 +8,11 @@
 
 #include "sim/core/check.h"
 #include "sim/core/join.h"
+#include "sim/driver/files/output_file.h"
 #include "sim/run/suggest.h"
 #include "sim/trace/reader.h"
 #include "tools/cli/common/context.h"
 #include "tools/cli/common/history_file.h"
-#include "tools/cli/common/output_file.h"
 #include "tools/cli/common/partial_program.h"
 #include "tools/cli/common/reproducers.h"
 #include "tools/cli/common/safe_output.h"

@@ -11,12 +11,12 @@
 #include <utility>
 
 #include "sim/core/check.h"
+#include "sim/driver/cycle.h"
+#include "sim/driver/flaky/suite/suite_hunt.h"
+#include "sim/driver/flaky/write_back.h"
 #include "tools/cli/common/interrupt.h"
-#include "tools/cli/cycle/cycle.h"
 #include "tools/cli/exec/scenario.h"
 #include "tools/cli/exec/suite/report.h"
-#include "tools/cli/exec/suite/suite_hunt.h"
-#include "tools/cli/exec/write_back.h"
 #include "tools/cli/hunt/plan.h"
 
 namespace seedbed {
@@ -75,8 +75,6 @@ Hunt seeds_and_shard_of(const HuntArguments& arguments) {
   Hunt hunt{.options = campaign_options(arguments), .shard = sharded.shard};
   const bool is_given = arguments.seeds || arguments.time;
   choose_seeds({.seeds = is_given ? arguments.seeds : "20", .time = arguments.time}, hunt);
-  if (hunt.options.seeds == 0)
-    throw ConfigError(fmt::format("--seeds {}: an empty range", *arguments.seeds));
   return hunt;
 }
 
@@ -98,6 +96,7 @@ int run_suite(const ExecArguments& arguments, const Context& context) {
   dup2(::open("/dev/null", O_RDONLY), STDIN_FILENO);  // no test gets any input
   check_suite_arguments(arguments, context);
   const Hunt hunt = seeds_and_shard_of(arguments.hunt);
+  const FailureSearchOptions search = search_options_of(arguments, hunt.options);
   SuiteRequest request = suite_request_of(arguments.command);
   const TestRunner runner =
       test_runner_for(request, arguments.suite == "true" ? "" : arguments.suite);
@@ -108,7 +107,18 @@ int run_suite(const ExecArguments& arguments, const Context& context) {
   std::vector<TestRecord> records =
       records_of_shard(std::move(tests), hunt.shard.value_or(HuntShard()));
   const InterruptGuard guard;
-  hunt_in_suite({runner, hunt.options, folder.path()}, arguments, context, records);
+  const auto scenario_of = [&](const CommandWords& command) {
+    ExecArguments of_test = arguments;
+    of_test.command = command;
+    return exec_scenario(of_test, context);
+  };
+  hunt_in_suite({.runner = runner,
+                 .command = arguments.command,
+                 .search = search,
+                 .has_seed_limit = arguments.hunt.seeds.has_value(),
+                 .folder = folder.path(),
+                 .scenario_of = scenario_of},
+                context.driver(arguments.quiet), records);
   for (const TestRecord& record : records) {
     if (record.finding()) folder.keep_files_of(record.test);
   }

@@ -15,8 +15,9 @@
 #include "tools/cli/ci/junit_format.h"
 #include "tools/cli/common/interrupt.h"
 #include "tools/cli/common/json.h"
+#include "tools/cli/exec/command_line.h"
+#include "tools/cli/exec/report.h"
 #include "tools/cli/exec/scenario.h"
-#include "tools/cli/exec/search.h"
 
 namespace seedbed {
 namespace {

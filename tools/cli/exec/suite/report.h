@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
+#include "sim/driver/flaky/suite/test_record.h"
 #include "tools/cli/exec/arguments.h"
-#include "tools/cli/exec/suite/test_record.h"
 
 namespace seedbed {
 

@@ -20,6 +20,7 @@
 
 #include "sim/child/node_programs.h"
 #include "sim/core/arena/arena.h"
+#include "sim/driver/bundle/bundles.h"
 #include "sim/guest/code/debug_information.h"
 #include "sim/guest/guest.h"
 #include "sim/report/event_words.h"
@@ -28,7 +29,6 @@
 #include "sim/run/suggest.h"
 #include "tools/cli/common/event_argument.h"
 #include "tools/cli/common/selection.h"
-#include "tools/cli/common/surroundings/bundles.h"
 #include "tools/cli/common/trace_file.h"
 #include "tools/cli/run/debug/debugged_run.h"
 #include "tools/cli/run/debug/gdb_session.h"
@@ -231,7 +231,8 @@ void debug_program(GdbSession& gdb, const DebuggedRun& run, const DebugTarget& t
 
 }  // namespace
 
-int debug_replay(const std::string& file, const DebugArguments& arguments, const Context& context) {
+int debug_replay(const DebuggedFile& file, const DebugArguments& arguments,
+                 const Context& context) {
   const std::optional<EventIndex> wanted = parse_event("--debug-at", *arguments.event);
   const DebuggedRun run = load_debugged_run(file, context);
   if (wanted && std::getenv(kUnderGdbVariable) != nullptr) return replay_under_gdb(run, *wanted);

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "tools/cli/common/context.h"
+#include "tools/cli/run/debug/debugged_run.h"
 
 namespace seedbed {
 
@@ -23,6 +24,6 @@ struct DebugArguments {
 
 // `file` is a trace, or a reproducer by path or name. `arguments` must be valid. Blocks until gdb
 // has ended, and returns its exit code. Throws ConfigError.
-int debug_replay(const std::string& file, const DebugArguments& arguments, const Context& context);
+int debug_replay(const DebuggedFile& file, const DebugArguments& arguments, const Context& context);
 
 }  // namespace seedbed

@@ -2,31 +2,32 @@
 
 #include <fmt/format.h>
 
-#include "sim/explore/replay/variables.h"
+#include "sim/driver/files/reproducer_files.h"
+#include "sim/driver/load/named_programs.h"
 #include "sim/report/text.h"
 #include "sim/run/plan/subject.h"
 #include "sim/trace/diff.h"
-#include "tools/cli/common/named_programs.h"
 #include "tools/cli/common/reproducers.h"
-#include "tools/cli/common/surroundings/surroundings.h"
 
 namespace seedbed {
 
-DebuggedRun load_debugged_run(const std::string& file, const Context& context) {
-  DebuggedRun run{.path = find_reproducer(file, context)};
+DebuggedRun load_debugged_run(const DebuggedFile& file, const Context& context) {
+  DebuggedRun run{.path = find_reproducer(file.name, context)};
   std::string content = read_run_file(run.path);
   if (!std::filesystem::is_regular_file(run.path))
     throw ConfigError(
-        fmt::format("{}: --debug-at and --inside need a file that can be read twice", file));
+        fmt::format("{}: --debug-at and --inside need a file that can be read twice", file.name));
   if (looks_like_reproducer(content)) {
-    const Reproducer reproducer = reproducer_in_text(content, run.path, context);
+    const Reproducer reproducer = prepare_replay(parse_stored(run.path, content, context.protocols),
+                                                 RepeatRecordedRun{file.overlays}, context.driver())
+                                      .reproducer;
     run.recorded = {
         .scenario = reproducer.scenario, .seed = reproducer.seed, .script = reproducer.script};
     run.hash = reproducer.trace_hash;
-    restore_variables(reproducer.manifest, reproducer.scenario);
   } else {
     run.trace = std::move(content);
-    run.recorded = recorded_run(TraceReader(run.trace, run.path), context.protocols);
+    TraceReader reader(run.trace, run.path);
+    run.recorded = prepare_replay(reader, context.protocols);
   }
   require_servers(run.recorded.scenario, run.path);
   return run;

@@ -12,6 +12,11 @@
 
 namespace seedbed {
 
+struct DebuggedFile {
+  std::string name;  // a trace, a bundle, or a reproducer by path or name
+  std::vector<std::string> overlays = {};
+};
+
 struct DebuggedRun {
   std::string path;
   RecordedRun recorded;
@@ -36,8 +41,8 @@ class EachEvent final : public EventSink {
   std::function<void(const TraceEvent&)> action_;
 };
 
-// `file` is a trace, a bundle, or a reproducer by path or name. Throws ConfigError.
-DebuggedRun load_debugged_run(const std::string& file, const Context& context);
+// Throws ConfigError.
+DebuggedRun load_debugged_run(const DebuggedFile& file, const Context& context);
 
 // Warns on stderr unless the replay with `trace` and `result` is the recorded run up to `event`.
 void warn_if_another_run(const DebuggedRun& run, const std::string& trace, const RunResult& result,

@@ -10,14 +10,15 @@
 #include "sim/child/node_programs.h"
 #include "sim/child/quoted_word.h"
 #include "sim/core/join.h"
+#include "sim/driver/files/output_file.h"
 #include "sim/explore/record.h"
 #include "sim/report/text.h"
 #include "sim/run/plan/subject.h"
+#include "sim/run/roles/scenario_inputs.h"
 #include "sim/run/script.h"
 #include "sim/run/simulation.h"
 #include "sim/run/suggest.h"
 #include "tools/cli/common/event_argument.h"
-#include "tools/cli/common/output_file.h"
 #include "tools/cli/common/safe_output.h"
 #include "tools/cli/run/debug/debugged_run.h"
 
@@ -92,14 +93,14 @@ void carry_out_inspection(const DebuggedRun& run, Inspection& inspection) {
     inspection.started_at = event.time;
     programs->inspect(inspection);
   });
-  Inspection::active = &inspection;
-  Runner().run(run.recorded.scenario, run.recorded.seed, run.options(watcher));
-  Inspection::active = nullptr;
+  Scenario inspected = run.recorded.scenario;
+  own_inputs(inspected).inspection = &inspection;
+  Runner().run(inspected, run.recorded.seed, run.options(watcher));
 }
 
 }  // namespace
 
-int inspect_replay(const std::string& file, const InsideArguments& arguments,
+int inspect_replay(const DebuggedFile& file, const InsideArguments& arguments,
                    const Context& context) {
   const DebuggedRun run = load_debugged_run(file, context);
   Inspection inspection = plan_inspection(run, arguments, context);

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "tools/cli/common/context.h"
+#include "tools/cli/run/debug/debugged_run.h"
 
 namespace seedbed {
 
@@ -25,7 +26,7 @@ struct InsideArguments {
 
 // `file` is as for debug_replay(), and `arguments` must be valid. Blocks, passes on the command's
 // output, and returns its exit status. Throws ConfigError.
-int inspect_replay(const std::string& file, const InsideArguments& arguments,
+int inspect_replay(const DebuggedFile& file, const InsideArguments& arguments,
                    const Context& context);
 
 }  // namespace seedbed

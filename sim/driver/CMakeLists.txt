@@ -1,0 +1,12 @@
+# A lean program leaves out the second library (see tools/cli/common/partial_program.h).
+file(GLOB optional CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR}
+  bundle/*.cc flaky/*.cc flaky/suite/*.cc)
+seedbed_library(driver DEPENDS
+  seedbed::core seedbed::child seedbed::formats seedbed::run seedbed::explore seedbed::report
+  COLD EXCEPT ${optional})
+seedbed_library(driver_optional DEPENDS
+  seedbed::driver seedbed::run seedbed::guest seedbed::image seedbed::program_plan
+  COLD ONLY ${optional})
+seedbed_link_optional(seedbed_driver seedbed::driver_optional)
+target_link_libraries(seedbed_driver_optional PRIVATE
+  $<BUILD_INTERFACE:nlohmann_json::nlohmann_json>)

@@ -1,0 +1,35 @@
+// Keeps secrets out of a bundle. See docs/reference/secrets.md.
+#pragma once
+
+#include <set>
+#include <string>
+#include <vector>
+
+#include "sim/image/census.h"
+#include "sim/run/scenario.h"
+
+namespace seedbed {
+
+// What the user wants in a bundle beyond the rules.
+struct PackChoices {
+  std::vector<std::string> included;  // further files and folders
+  std::vector<std::string> allowed;   // secret files and variables
+};
+
+struct PackedVariables {
+  Variables values;                    // of those that the programs and checkers may need
+  std::set<std::string> made_up;       // the names of the secrets that were replaced
+  std::set<std::string> real_secrets;  // and of those that the user has allowed
+};
+PackedVariables variables_to_pack(const Scenario& scenario, const PackChoices& choices);
+
+struct ScreenedFiles {
+  std::vector<std::string> with_secrets;  // "PATH (NAME)", or the path of a key that is allowed
+  std::vector<std::string> outside;       // neither the project's, nor installed
+};
+// Throws ConfigError if the bundle would hold a key, an env file or a dot file of a home folder
+// that `choices` do not name.
+ScreenedFiles screen_files(const container::Census& census, const std::string& project,
+                           const PackChoices& choices);
+
+}  // namespace seedbed

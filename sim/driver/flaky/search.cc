@@ -1,0 +1,288 @@
+#include "sim/driver/flaky/search.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstdlib>
+#include <filesystem>
+
+#include "sim/child/runtimes.h"
+#include "sim/core/check.h"
+#include "sim/core/stall_event.h"
+#include "sim/driver/cycle.h"
+#include "sim/driver/flaky/write_back.h"
+#include "sim/explore/replay/byte_comparison.h"
+#include "sim/explore/replay/differences.h"
+#include "sim/explore/replay/limit_endings.h"
+#include "sim/explore/twice.h"
+#include "sim/report/text.h"
+#include "sim/run/qualification.h"
+#include "sim/run/roles/exec_names.h"
+#include "sim/run/roles/scenario_inputs.h"
+
+namespace seedbed {
+namespace {
+
+uint64_t choices_at(const Reproducer& reproducer, std::string_view site) {
+  const auto& choices = reproducer.script.choice();
+  return std::count_if(choices.begin(), choices.end(),
+                       [&](const auto& choice) { return choice.site() == site; });
+}
+
+// Adds a note for each limitation of the supervisor that is among `probes`.
+void note_limitations(CommandResult& report, const Scenario& scenario, const Tally& probes) {
+  for (const ProbeSpec& probe : scenario.protocol->probes) {
+    if (const auto sentence = qualification(probe, probes)) report.notes.push_back(*sentence);
+  }
+}
+
+class FailureSearch {
+ public:
+  FailureSearch(const Scenario& scenario, FailureSearchOptions options,
+                const DriverContext& context)
+      : scenario_(scenario), options_(std::move(options)), context_(context), cycle_(context) {
+    CHECK(options_.hunt.seeds > 0);
+    options_.hunt.scenarios = {scenario};
+    options_.hunt.judge_coverage = false;
+    options_.hunt.until_bug = !options_.keeps_going;
+  }
+
+  CommandResult search() {
+    run_seeds();
+    const std::vector<CampaignFinding>& findings = hunted_.findings;
+    const auto first = std::ranges::find_if(findings, tells_of_a_bug);
+    if (first == findings.end()) {
+      report_no_failure();
+    } else {
+      report_failure(*first);
+    }
+    note_limitations(report_, scenario_,
+                     first != findings.end() && report_.run ? report_.run->result.probes
+                                                            : hunted_.totals().probes);
+    if (context_.interrupted()) report_.outcome = SearchOutcome::kInterrupted;
+    return std::move(report_);
+  }
+
+ private:
+  void run_seeds() {
+    CampaignOptions covered = options_.hunt;
+    own_inputs(covered.scenarios.front()).block_watcher = options_.coverage;
+    hunted_ = cycle_.hunt(covered);
+    report_.runs = hunted_.runs;
+    for (const CampaignFinding& finding : hunted_.findings) {
+      if (tells_of_a_bug(finding) && (options_.keeps_going || report_.failing_seeds.empty()))
+        report_.failing_seeds.push_back(finding.seed);
+    }
+  }
+
+  void report_no_failure() {
+    const CampaignResult& result = hunted_;
+    report_.outcome = classify(result);
+    report_.headline = count_text(result.endings[Verdict::kPass], "seed") + " passed";
+    if (context_.interrupted()) {
+      report_.headline += " before the interrupt";
+    } else if (has_failed(result)) {
+      report_.headline = "the hunt failed: " + failure_of_hunt(result);
+    } else if (!result.findings.empty()) {
+      const CampaignFinding& first = result.findings.front();
+      report_.outcome = SearchOutcome::kInconclusive;
+      report_.seed = first.seed;
+      report_.headline +=
+          fmt::format(", but seed {} is inconclusive: {}", first.seed, first.message);
+    } else if (result.runs == 0) {
+      report_.headline = "the time was up before any seed had run";
+    } else {
+      report_.seed = options_.hunt.first_seed;
+      report_.run = observe_run(scenario_, *report_.seed, nullptr, options_.display);
+      const RunResult& again = report_.run->result;
+      if (was_starved(again)) {
+        report_.outcome = SearchOutcome::kInconclusive;
+        report_.headline += fmt::format(", but a second run of seed {} is inconclusive: {}",
+                                        *report_.seed, again.reason);
+      } else if (again.verdict != Verdict::kPass) {
+        report_difference("passed at first, but then " + again.reason);
+      }
+    }
+  }
+
+  void report_difference(const std::string& what) {
+    report_.outcome = SearchOutcome::kNondeterminism;
+    report_.headline = fmt::format("seed {} does not repeat: it {}", *report_.seed, what);
+    std::string cause = difference_when_run_again(cycle_.runner(), scenario_, report_.run->result);
+    if (cause.empty()) cause = doubt_about_rdrand(scenario_, report_.run->result);
+    if (!cause.empty()) report_.notes.push_back(cause);
+  }
+
+  void report_failure(const CampaignFinding& finding) {
+    report_.outcome = classify(finding);
+    report_.seed = finding.seed;
+    report_.headline = fmt::format("seed {} fails: {}", finding.seed, finding.message);
+    if (options_.keeps_going) {
+      report_.notes.push_back(fmt::format("{} of {} failed.", report_.failing_seeds.size(),
+                                          count_text(report_.runs, "seed")));
+    }
+    if (!can_be_recorded(finding) || (context_.interrupted() && !options_.record)) return;
+    std::optional<Reproducer> reproducer = reproducer_of(finding);
+    report_.run = observe_run(reproducer ? reproducer->scenario : scenario_, finding.seed,
+                              reproducer ? &reproducer->script : nullptr, options_.display);
+    if (was_starved(report_.run->result)) {
+      report_.notes.push_back("The failure cannot be shown again: " + report_.run->result.reason);
+      return report_.run.reset();
+    }
+    if (report_.run->result.verdict == Verdict::kPass)
+      return report_difference("passes now, but at first " + finding.message);
+    report_.headline = fmt::format("seed {} fails: {}", finding.seed, report_.run->result.reason);
+    if (const size_t stalls = report_.run->stalls.size(); stalls > 0) {
+      report_.stalls_heading =
+          fmt::format("The {} {}{}:", report_.is_shrunk ? "failure needs" : "run has",
+                      count_text(stalls, "stall"),
+                      report_.shortest_stall_us > 0 ? ", here as short as possible" : "");
+    }
+    if (!reproducer) return;
+    if (report_.kind) {  // its stalls have changed
+      note_result(*reproducer, report_.run->result, context_.revision);
+      note_output(*reproducer, report_.run->result);
+    }
+    keep(*reproducer);
+    if (choices_at(*reproducer, kStallEvent) == 0 && options_.shrinks && !context_.interrupted())
+      explain_without_stalls(*reproducer);
+  }
+
+  // Nothing if none is wanted, or if the failure does not repeat.
+  std::optional<Reproducer> reproducer_of(const CampaignFinding& finding) {
+    const bool shrinks = options_.shrinks && is_worth_shrinking(finding) && !context_.interrupted();
+    if (!shrinks && !options_.record) return std::nullopt;
+    if (shrinks) context_.announce(fmt::format("shrinking the run of seed {}", finding.seed));
+    std::optional<Reproducer> whole =
+        cycle_.confirm(finding, scenario_, Cycle::Comparison::kOfVerdicts).reproducer;
+    if (!whole) return std::nullopt;
+    report_.is_shrunk = size_of(*whole).faults == 0;
+    if (!shrinks || report_.is_shrunk) return whole;
+    const auto deadline = std::chrono::steady_clock::now() + options_.shrink_time;
+    // The experiments with the remaining stalls get at least a third of the time.
+    Shrunk shrunk = cycle_.shrink(
+        *whole, {.time = options_.shrink_time * 2 / 3, .workers = options_.hunt.workers});
+    report_.is_shrunk = shrunk.complete;
+    if (!shrunk.failure.empty()) {
+      report_.notes.push_back(fmt::format("The run was not shrunk: {}.", shrunk.failure));
+      return std::nullopt;
+    }
+    if (!shrunk.complete) {
+      report_.notes.push_back(fmt::format("Shrinking ended early, after {} (--shrink-time).",
+                                          count_text(shrunk.runs, "run")));
+    }
+    if (choices_at(shrunk.best, kStallEvent) > 0) shorten_stalls(shrunk.best, deadline);
+    return shrunk.best;
+  }
+
+  void shorten_stalls(Reproducer& reproducer, std::chrono::steady_clock::time_point deadline) {
+    const StallAnalysis analysis = analyse_stalls(cycle_.runner(), reproducer, [&] {
+      return context_.interrupted() || std::chrono::steady_clock::now() >= deadline;
+    });
+    report_.kind = analysis.kind;
+    report_.evidence = analysis.evidence;
+    if (analysis.is_shortest) report_.shortest_stall_us = longest_stall_us(analysis.script);
+    reproducer.script = analysis.script;
+    reproducer.passes_without.clear();  // it quotes a line with its old length
+  }
+
+  // By default the file is not in the command's directory, where it could change the next run.
+  void keep(Reproducer reproducer) {
+    reproducer.about = report_.headline;
+    reproducer.origin.build = options_.build;
+    try {
+      const std::string path =
+          options_.record
+              ? std::filesystem::absolute(*options_.record)
+              : make_exec_folder() / fmt::format("{}{}", reproducer.seed, kReproducerSuffix);
+      Cycle::keep(reproducer, path);
+      report_.reproducer = path;
+    } catch (const std::runtime_error& error) {  // the failure must be reported in any case
+      report_.notes.push_back(fmt::format("The reproducer was not kept: {}", error.what()));
+    }
+  }
+
+  void explain_without_stalls(const Reproducer& reproducer) {
+    if (!fails_without_breakpoints(reproducer)) {
+      report_.outcome = SearchOutcome::kInconclusive;
+      report_.notes.emplace_back(
+          "Inconclusive: the failure needs no stall, but goes away without breakpoints. The "
+          "program may read its own code. Try --set options.supervision.stall_at=calls.");
+      return;
+    }
+    const uint64_t switches = choices_at(reproducer, "thread.switch");
+    if (report_.is_shrunk) report_.kind = switches > 0 ? FailureKind::kRace : FailureKind::kNoStall;
+    if (report_.kind == FailureKind::kRace)
+      report_.evidence = "This is a race: the failure needs an order of threads.";
+    report_.notes.push_back(fmt::format(
+        "The command fails without any stall{}.",
+        switches == 0 ? ""
+                      : ", but with " + count_text(switches, "preemption") + " at system calls"));
+    const uint64_t tried = seeds_if_all_fail();
+    if (tried < 2) return;
+    report_.notes.push_back(fmt::format(
+        "It fails in every seed that was tried ({}): check that it passes without Seedbed.",
+        tried));
+    if (report_.run->refused_calls().empty()) return;
+    report_.outcome = SearchOutcome::kInconclusive;
+    report_.notes.emplace_back("Inconclusive: a refused system call may be the cause.");
+  }
+
+  // A runtime gets four processors in the runs that draw stalls, and one in the others.
+  bool fails_without_breakpoints(Reproducer control) {
+    control.scenario.options.reset(scenario_.options->New());
+    control.scenario.options->CopyFrom(*scenario_.options);
+    set_field(control.scenario, "options.supervision.stall_percent=0");
+    if (shows(replay(cycle_.runner(), control), control)) return true;
+    bool differs = false;
+    for (const KnownRuntime& runtime : known_runtimes()) {
+      const char* const variable = runtime.processors_variable;
+      if (variable == nullptr || std::getenv(variable) != nullptr) continue;
+      control.scenario.data.mutable_role(0)->add_env(fmt::format("{}=4", variable));
+      differs = true;
+    }
+    return differs && shows(replay(cycle_.runner(), control), control);
+  }
+
+  // The number of seeds that were tried; 0 if one of them passes.
+  uint64_t seeds_if_all_fail() {
+    constexpr uint64_t kSample = 10;
+    if (hunted_.endings[Verdict::kPass] > 0) return 0;
+    if (options_.keeps_going) return hunted_.runs;
+    CampaignOptions options = options_.hunt;
+    options.seeds = std::min(options.seeds, kSample);
+    options.time = options_.shrink_time;
+    options.until_bug = false;
+    const CampaignResult sample = cycle_.hunt(options, /*shows_progress=*/false);
+    return sample.endings[Verdict::kPass] > 0 ? 0 : sample.runs;
+  }
+
+  const Scenario& scenario_;
+  FailureSearchOptions options_;
+  const DriverContext& context_;
+  CampaignResult hunted_;
+  Cycle cycle_;
+  CommandResult report_;
+};
+
+}  // namespace
+
+CommandResult search_for_failure(const Scenario& scenario, const FailureSearchOptions& options,
+                                 const DriverContext& context) {
+  return FailureSearch(scenario, options, context).search();
+}
+
+CommandResult run_command_once(const Scenario& scenario, uint64_t seed, const run::Script* script,
+                               const RunDisplay& display) {
+  CommandResult report{.run = observe_run(scenario, seed, script, display), .seed = seed};
+  const RunResult& result = report.run->result;
+  report.outcome = classify(result.verdict);
+  if (report.outcome == SearchOutcome::kFinding) report.failing_seeds = {seed};
+  if (result.verdict != Verdict::kPass &&
+      (result.reason_check != exec_names::kSucceeds || was_starved(result)))
+    report.headline = result.reason;
+  note_limitations(report, scenario, result.probes);
+  return report;
+}
+
+}  // namespace seedbed

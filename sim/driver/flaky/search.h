@@ -1,0 +1,55 @@
+// The search for the failure of a flaky command: finds the lowest failing seed, shrinks its run,
+// and tells a race from a tight timeout.
+//
+//   const CommandResult found = search_for_failure(scenario, {.hunt = {.seeds = 100}}, context);
+#pragma once
+
+#include <chrono>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "sim/child/host/program_inputs.h"
+#include "sim/driver/driver_context.h"
+#include "sim/driver/flaky/observed_run.h"
+#include "sim/driver/flaky/stall_analysis.h"
+#include "sim/driver/outcome.h"
+
+namespace seedbed {
+
+struct CommandResult {
+  SearchOutcome outcome = SearchOutcome::kPass;
+  std::string headline;            // may be empty
+  std::optional<ObservedRun> run;  // that is shown
+  std::optional<uint64_t> seed;    // of that run, before it was shrunk
+  uint64_t runs = 1;
+  std::vector<uint64_t> failing_seeds;
+  std::string stalls_heading;       // empty: the text leaves the stalls out
+  bool is_shrunk = false;           // no stall of `run` can be left out
+  std::optional<FailureKind> kind;  // of a failure that was shrunk
+  std::string evidence;             // of `kind`, as sentences
+  uint64_t shortest_stall_us = 0;   // the longest of the shortened stalls; 0 if it is unknown
+  std::vector<std::string> notes;
+  std::string reproducer;  // a path
+};
+
+struct FailureSearchOptions {
+  CampaignOptions hunt;      // the seeds, the workers and the limits
+  bool keeps_going = false;  // after the first failing seed
+  bool shrinks = true;
+  std::chrono::milliseconds shrink_time = std::chrono::seconds(30);
+  std::optional<std::string> record = {};  // the reproducer's path; none: a new temporary folder
+  std::shared_ptr<const explore::TestBuild> build = {};  // for the reproducer; may be null
+  RunDisplay display = {};
+  guest::BlockWatcher* coverage = nullptr;  // of the seeds
+};
+
+// Blocks, and forks.
+CommandResult search_for_failure(const Scenario& scenario, const FailureSearchOptions& options,
+                                 const DriverContext& context);
+
+// Blocks. One run, without a search. `script` may be null.
+CommandResult run_command_once(const Scenario& scenario, uint64_t seed, const run::Script* script,
+                               const RunDisplay& display);
+
+}  // namespace seedbed

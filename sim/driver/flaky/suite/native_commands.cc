@@ -1,0 +1,165 @@
+#include "sim/driver/flaky/suite/native_commands.h"
+
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cstdlib>
+#include <system_error>
+
+#include "sim/child/forked.h"
+#include "sim/child/variables.h"
+#include "sim/core/check.h"
+#include "sim/core/strings.h"
+#include "sim/driver/files/output_file.h"
+#include "sim/driver/files/shell_words.h"
+#include "sim/driver/flaky/write_back.h"
+#include "sim/driver/load/scenario_files.h"
+#include "sim/guest/code/elf_file.h"
+#include "sim/run/text/text_blocks.h"
+
+namespace seedbed {
+namespace {
+
+// Each call gets a folder, because a tool may make several at once.
+constexpr std::string_view kRecordingScript = R"sh(set -e
+call=$(mktemp -d "${0%/*}/call-XXXXXX")
+binary=$1
+shift
+if [ -n "$copies" ]; then
+  copy=$(mktemp -d "$copies/binary-XXXXXX")
+  cp "$binary" "$copy"
+  binary=$copy/${binary##*/}
+fi
+cat /proc/$$/environ >"$call/variables"
+printf '%s\0' "$(pwd -P)" "$binary" "$@" >"$call/words"
+)sh";
+
+std::string shell_line_of(const CommandWords& command) {
+  std::string line = "exec";
+  for (const std::string& word : command) line += " " + shell_word(word);
+  return line + " </dev/null";
+}
+
+// `env` with the variables that differ from Seedbed's; empty if none does.
+CommandWords launcher_for(const std::vector<std::string>& variables) {
+  CommandWords launcher{"env"};
+  for (const std::string& variable : variables) {
+    const std::string name = variable.substr(0, variable.find('='));
+    const char* const own = std::getenv(name.c_str());
+    if (name == "PWD" || name == "OLDPWD" || name == "SHLVL" || name == "_") continue;
+    if (own != nullptr && variable == fmt::format("{}={}", name, own)) continue;
+    // A tool puts its own folder first, which would only make each printed command long.
+    if (own != nullptr && name == "PATH" && variable.ends_with(fmt::format(":{}", own))) continue;
+    launcher.push_back(variable);
+  }
+  std::sort(launcher.begin() + 1, launcher.end());
+  return launcher.size() > 1 ? launcher : CommandWords();
+}
+
+}  // namespace
+
+CommandWords joined_words(std::initializer_list<CommandWords> parts) {
+  CommandWords words;
+  for (const CommandWords& part : parts) words.insert(words.end(), part.begin(), part.end());
+  return words;
+}
+
+std::optional<std::string> take_option(CommandWords& words, std::string_view name) {
+  std::optional<std::string> value;
+  for (auto word = words.begin(); word != words.end();) {
+    if (*word == name && word + 1 != words.end()) {
+      value = *(word + 1);
+      word = words.erase(word, word + 2);
+    } else if (word->starts_with(std::string(name) + "=")) {
+      value = word->substr(name.size() + 1);
+      word = words.erase(word);
+    } else {
+      ++word;
+    }
+  }
+  return value;
+}
+
+std::string program_of(const SuiteRequest& request) {
+  return find_on_path(request.command.front(), "", {});
+}
+
+bool binary_contains(const std::string& path, std::string_view text) {
+  return guest::code::ElfFile(path).bytes().find(text) != std::string_view::npos;
+}
+
+NativeAnswer ask_natively(const CommandWords& command, const std::filesystem::path& directory) {
+  const std::filesystem::path folder = make_scratch_folder();
+  const std::string errors = folder / "stderr";
+  const std::string line = fmt::format("exec 2>{}; cd {} && {}", shell_word(errors),
+                                       shell_word(directory.string()), shell_line_of(command));
+  const std::optional<std::string> result = Forked([&] {
+                                              const ShellResult shell = run_shell_line(line);
+                                              return (shell.succeeded ? "+" : "-") + shell.output;
+                                            }).wait(std::chrono::minutes(2));
+  NativeAnswer answer{.output = result && !result->empty() ? result->substr(1) : ""};
+  if (!result || !result->starts_with('+')) {
+    const std::string printed = answer.output + read_file(errors);
+    answer.error = result ? "failed" : "did not end within two minutes";
+    if (!printed.empty()) answer.error += ":\n" + indented(last_lines_of(printed));
+  }
+  std::error_code ignored;
+  std::filesystem::remove_all(folder, ignored);
+  return answer;
+}
+
+TestBinary binary_of(const SuiteRequest& request) {
+  return {.group = std::filesystem::path(request.command.front()).filename(),
+          .launcher = request.launcher,
+          .path = request.command.front(),
+          .arguments = {request.command.begin() + 1, request.command.end()},
+          .directory = std::filesystem::current_path()};
+}
+
+CallRecorder::CallRecorder(const std::filesystem::path& folder, bool copies_binaries)
+    : calls_(make_scratch_folder()) {
+  OutputFile file(script());
+  file.write(fmt::format("copies={}\n{}", copies_binaries ? shell_word(folder.string()) : "",
+                         kRecordingScript));
+  file.commit();
+}
+
+CallRecorder::~CallRecorder() {
+  std::error_code ignored;
+  std::filesystem::remove_all(calls_, ignored);
+}
+
+std::vector<TestBinary> CallRecorder::record(const CommandWords& tool) const {
+  // The tool's progress and errors reach stderr. Its stdout says that tests have passed.
+  if (const ShellResult built = run_shell_line(shell_line_of(tool)); !built.succeeded) {
+    throw ConfigError(fmt::format("the tests could not be built{}{}",
+                                  built.output.empty() ? "" : ":\n",
+                                  indented(last_lines_of(built.output))));
+  }
+  std::vector<TestBinary> binaries;
+  for (const auto& call : std::filesystem::directory_iterator(calls_)) {
+    if (!call.is_directory()) continue;
+    const CommandWords words = split_terminated(read_file(call.path() / "words"), '\0');
+    const std::filesystem::path directory = words.at(0);
+    // The binary of a documentation test is gone by now.
+    if (!std::filesystem::exists(directory / words.at(1))) continue;
+    binaries.push_back(
+        {.launcher = launcher_for(split_terminated(read_file(call.path() / "variables"), '\0')),
+         .path = directory / words[1],
+         .arguments = {words.begin() + 2, words.end()},
+         .directory = directory});
+  }
+  return binaries;
+}
+
+std::string last_lines_of(std::string_view text) {
+  constexpr size_t kMaxBytes = 4000;
+  if (text.size() > kMaxBytes) {
+    text.remove_prefix(text.size() - kMaxBytes);
+    if (const size_t end = text.find('\n'); end < text.size() - 1) text.remove_prefix(end + 1);
+  }
+  return std::string(text);
+}
+
+}  // namespace seedbed

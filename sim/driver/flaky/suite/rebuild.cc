@@ -1,0 +1,128 @@
+#include "sim/driver/flaky/suite/rebuild.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "sim/child/command.h"
+#include "sim/child/quoted_word.h"
+#include "sim/child/secrets/secrets.h"
+#include "sim/core/check.h"
+#include "sim/core/join.h"
+#include "sim/driver/files/reproducer_files.h"
+#include "sim/driver/files/shell_words.h"
+#include "sim/driver/flaky/go_test_binary.h"
+#include "sim/driver/flaky/suite/native_commands.h"
+#include "sim/driver/flaky/write_back.h"
+#include "sim/explore/replay/manifest.h"
+#include "sim/explore/reproducer.pb.h"
+
+namespace seedbed {
+namespace {
+
+// Release 0.5.0 kept no command. Only its suites of Go passed this flag with a value.
+std::shared_ptr<const explore::TestBuild> build_of_older_reproducer(const run::Scenario& data) {
+  CommandWords words = words_of({.line = data.command(), .directory = ""});
+  if (std::erase(words, "-test.paniconexit0=true") == 0) return nullptr;
+  constexpr std::string_view kSelection = "-test.run=^";
+  const auto run = std::ranges::find_if(
+      words, [&](const std::string& word) { return word.starts_with(kSelection); });
+  if (run == words.begin() || run == words.end()) return nullptr;
+  const auto binary = std::prev(run);
+  const CommandWords command = joined_words({{words.begin(), binary},
+                                             {"go", "test"},
+                                             go_build_flags_of(*binary),
+                                             {"."},
+                                             {run, words.end()}});
+  const auto build = std::make_shared<explore::TestBuild>();
+  build->set_runner("go");
+  build->mutable_word()->Assign(command.begin(), command.end());
+  build->set_test(run->substr(kSelection.size(), run->find('$') - kSelection.size()));
+  return build;
+}
+
+// The runners work in the working directory of this process.
+class WorkingDirectory {
+ public:
+  explicit WorkingDirectory(const std::filesystem::path& path) {
+    std::error_code error;
+    std::filesystem::current_path(path, error);
+    if (error) throw ConfigError(fmt::format("{}: {}", path.string(), error.message()));
+  }
+  ~WorkingDirectory() {
+    std::error_code ignored;
+    std::filesystem::current_path(before_, ignored);
+  }
+  WorkingDirectory(const WorkingDirectory&) = delete;
+  WorkingDirectory& operator=(const WorkingDirectory&) = delete;
+
+ private:
+  std::filesystem::path before_ = std::filesystem::current_path();
+};
+
+SuiteTest build_again(const explore::TestBuild& build, const run::Scenario& data,
+                      const std::filesystem::path& folder) {
+  if (build.word().empty()) throw ConfigError("origin.build has no command");
+  const WorkingDirectory within(std::filesystem::path(".") / data.directory() / build.directory());
+  CommandWords command;
+  for (const std::string& word : build.word()) command.push_back(revealed(word));
+  SuiteRequest request = suite_request_of(command);
+  request.folder = folder;
+  for (SuiteTest& test : test_runner_for(request, build.runner()).list(request)) {
+    if (!build.group().empty() && test.group != build.group()) continue;
+    if (!test.listing_error.empty())
+      throw ConfigError(fmt::format("the listing of {} {}", test.group, test.listing_error));
+    if (test.name == build.test()) return std::move(test);
+  }
+  throw ConfigError(
+      fmt::format("`{}` no longer has the test {}; if it has another name now, change "
+                  "origin.build.test in the reproducer",
+                  join_with(build.word(), " "), build.test()));
+}
+
+// The manifest names the old binary, which says nothing about the code any more. Returns its digest.
+std::string take_binary_from(trace::Manifest& manifest, const std::filesystem::path& binary) {
+  for (auto* const lines : {manifest.mutable_project(), manifest.mutable_program()}) {
+    const auto line = std::find_if(lines->begin(), lines->end(), [&](const auto& one) {
+      return std::filesystem::path(one.name()).filename() == binary.filename();
+    });
+    if (line == lines->end()) continue;
+    std::string digest = line->digest();
+    lines->erase(line);
+    return digest;
+  }
+  return "";
+}
+
+}  // namespace
+
+std::shared_ptr<const explore::TestBuild> describe_build(const SuiteTest& test,
+                                                         const TestRunner& runner,
+                                                         const CommandWords& command) {
+  const auto build = std::make_shared<explore::TestBuild>();
+  build->set_runner(std::string(runner.name));
+  for (const std::string& word : command) build->add_word(concealed(word));
+  build->set_directory(std::filesystem::current_path().lexically_relative(test.directory).string());
+  build->set_group(test.group);
+  build->set_test(test.name);
+  return build;
+}
+
+Rebuilt rebuild_test(Reproducer& reproducer, const std::filesystem::path& folder) {
+  run::Scenario& data = reproducer.scenario.data;
+  std::shared_ptr<const explore::TestBuild>& build = reproducer.origin.build;
+  if (build == nullptr) build = build_of_older_reproducer(data);
+  if (build == nullptr) return Rebuilt::kNothing;
+  if (!folder.empty()) make_record_folder(folder);
+  const SuiteTest test =
+      build_again(*build, data, folder.empty() ? make_scratch_folder() : absolute(folder));
+  data.set_command(without_placeholders(line_of_words(test.command)));
+  // Only `env` and its assignments precede the absolute path of the binary.
+  const auto binary = std::ranges::find_if(
+      test.command, [](const std::string& word) { return word.starts_with('/'); });
+  if (binary == test.command.end()) throw ConfigError("the command of origin.build builds no test");
+  const bool is_same = take_binary_from(reproducer.manifest, *binary) == digest_of_file(*binary);
+  return is_same ? Rebuilt::kSameBinary : Rebuilt::kOtherBinary;
+}
+
+}  // namespace seedbed

@@ -1,0 +1,30 @@
+// The hunt of a suite: shares the workers and the time among the tests, and explains the failures.
+//
+//   hunt_in_suite(plan, context, records);
+#pragma once
+
+#include <filesystem>
+#include <functional>
+#include <vector>
+
+#include "sim/driver/flaky/search.h"
+#include "sim/driver/flaky/suite/test_record.h"
+#include "sim/explore/campaign/campaign.h"
+
+namespace seedbed {
+
+struct SuitePlan {
+  TestRunner runner;
+  CommandWords command;          // of the whole suite, in the working directory
+  FailureSearchOptions search;   // with the seeds of each test, and the time and the workers of all
+  bool has_seed_limit = true;    // the user has named the seeds, so a flaky test gets them all
+  std::filesystem::path folder;  // for the reproducers
+  // The scenario that runs one test's command in the working directory.
+  std::function<Scenario(const CommandWords&)> scenario_of;
+};
+
+// Blocks, and forks. Fills in `records`, and ends early at an interrupt.
+void hunt_in_suite(const SuitePlan& plan, const DriverContext& context,
+                   std::vector<TestRecord>& records);
+
+}  // namespace seedbed

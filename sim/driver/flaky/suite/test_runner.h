@@ -1,0 +1,56 @@
+// TestRunner: what a suite needs to know about one way to run tests. A new runner is a file like
+// google_test_runner.cc, and a row in test_runner.cc.
+//
+//   const SuiteRequest request = suite_request_of(command);
+//   for (const SuiteTest& test : test_runner_for(request, "").list(request)) ...
+#pragma once
+
+#include <filesystem>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace seedbed {
+
+using CommandWords = std::vector<std::string>;
+
+struct SuiteTest {
+  std::string group;  // its package, binary or file
+  std::string name;
+  CommandWords command;  // runs this test alone
+  std::filesystem::path directory;
+  // If it is not empty, the entry stands for a group whose tests could not be listed.
+  std::string listing_error = {};
+  bool is_built = false;  // by the suite's command, so that its binary ages with each edit
+};
+
+struct SuiteRequest {
+  CommandWords launcher;         // `env` with its assignments; as a rule empty
+  CommandWords command;          // what follows the launcher
+  std::filesystem::path folder;  // for binaries and helpers; it outlasts the suite
+};
+
+struct TestRunner {
+  std::string_view name;  // in --suite=NAME
+  // Blocks. It may ask the command for its version.
+  bool (*recognises)(const SuiteRequest& request);
+  // Blocks. Builds and lists natively the tests that the command selects. Throws ConfigError.
+  std::vector<SuiteTest> (*list)(const SuiteRequest& request);
+  // True if the runner says in the `output` of a passing run that it has left the test out.
+  bool (*was_skipped)(const SuiteTest& test, std::string_view output);
+};
+
+TestRunner go_test_runner();
+TestRunner cargo_test_runner();
+TestRunner rust_test_runner();
+TestRunner pytest_runner();
+TestRunner google_test_runner();
+
+// Splits the launcher from the user's `command`. Throws ConfigError if it cannot run.
+SuiteRequest suite_request_of(const CommandWords& command);
+
+// Blocks. The runner of that `name`, or without one the runner that recognises the command. Throws
+// ConfigError.
+TestRunner test_runner_for(const SuiteRequest& request, std::string_view name);
+
+}  // namespace seedbed

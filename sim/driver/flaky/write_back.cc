@@ -1,0 +1,66 @@
+#include "sim/driver/flaky/write_back.h"
+
+#include <cstdlib>
+#include <system_error>
+
+#include "sim/child/temporary_root.h"
+#include "sim/driver/files/output_file.h"
+
+namespace seedbed {
+
+namespace fs = std::filesystem;
+
+namespace {
+
+fs::path make_folder_in(const fs::path& parent) {
+  std::string path = parent / "seedbed-exec-XXXXXX";
+  if (mkdtemp(path.data()) == nullptr)
+    throw std::system_error(errno, std::generic_category(), "cannot create " + path);
+  return path;
+}
+
+}  // namespace
+
+fs::path make_exec_folder() { return make_folder_in(fs::temp_directory_path()); }
+
+fs::path make_scratch_folder() {
+  std::error_code error;
+  const fs::path root = TemporaryRoot::path(error);
+  if (error) throw std::system_error(error, "cannot use TMPDIR");
+  return make_folder_in(root);
+}
+
+WriteBack::WriteBack(std::vector<fs::path> paths, const fs::path& directory)
+    : directory_(fs::weakly_canonical(fs::current_path() / directory)), paths_(std::move(paths)) {
+  if (paths_.empty()) return;
+  copies_ = make_scratch_folder();
+  keep_ = guest::KeepFiles{.folder = copies_};
+}
+
+WriteBack::~WriteBack() {
+  std::error_code ignored;
+  if (keep_) fs::remove_all(copies_, ignored);
+}
+
+void WriteBack::finish() {
+  if (!keep_) return;
+  if (!keep_->error.empty()) throw OutputError("--write-back: " + keep_->error);
+  // KeepFiles puts the files of the command's directory apart from the others: join them.
+  const fs::path node = copies_ / "n1";
+  const fs::path root = copies_ / "root";
+  if (!fs::exists(node)) return;
+  if (fs::exists(node / "_root")) fs::rename(node / "_root", root);
+  const fs::path start = directory_ == "/" ? root : root / directory_.relative_path();
+  fs::create_directories(start);
+  fs::rename(node, start);
+  for (const fs::path& wanted : paths_) {
+    const fs::path path = fs::weakly_canonical(directory_ / wanted);
+    const fs::path copy = root / path.relative_path();
+    if (!fs::exists(copy)) continue;
+    fs::create_directories(path.parent_path());
+    using enum fs::copy_options;
+    fs::copy(copy, path, recursive | overwrite_existing | skip_symlinks);
+  }
+}
+
+}  // namespace seedbed

@@ -1,0 +1,42 @@
+// WriteBack: copies chosen files of one run to the host. All other writes end with their run.
+//
+//   WriteBack files(paths, directory);
+//   own_inputs(scenario).keep_files = files.observer();
+//   runner.run(scenario, seed);
+//   files.finish();
+#pragma once
+
+#include <filesystem>
+#include <optional>
+#include <vector>
+
+#include "sim/guest/run_state.h"
+
+namespace seedbed {
+
+// Creates a folder under TMPDIR that only this user can read. Throws std::system_error.
+std::filesystem::path make_exec_folder();
+// The same for a folder that ends with this command at the latest.
+std::filesystem::path make_scratch_folder();
+
+class WriteBack {
+ public:
+  // Relative `paths` count from `directory`, which is the command's.
+  WriteBack(std::vector<std::filesystem::path> paths, const std::filesystem::path& directory);
+  ~WriteBack();
+  WriteBack(const WriteBack&) = delete;
+  WriteBack& operator=(const WriteBack&) = delete;
+
+  // Null if there is nothing to copy.
+  guest::KeepFiles* observer() { return keep_ ? &*keep_ : nullptr; }
+  // Creates and overwrites files, but removes none. Throws OutputError or std::system_error.
+  void finish();
+
+ private:
+  std::filesystem::path directory_;
+  std::vector<std::filesystem::path> paths_;
+  std::filesystem::path copies_;  // of all private files; empty if `paths_` is
+  std::optional<guest::KeepFiles> keep_;
+};
+
+}  // namespace seedbed

@@ -1,0 +1,89 @@
+#include "sim/driver/load/named_images.h"
+
+#include <fmt/format.h>
+
+#include <filesystem>
+#include <sstream>
+#include <vector>
+
+#include "sim/child/host/host_view.h"
+#include "sim/core/check.h"
+#include "sim/image/account.h"
+#include "sim/image/image.h"
+#include "sim/programs/plan/program_plan.h"
+#include "sim/report/text.h"
+#include "sim/run/roles/program_roles.h"
+
+namespace seedbed {
+namespace {
+
+constexpr std::string_view kImageLine = "# image ";
+
+void require_usable_image(const programs::ImagePlan& wanted, const ProgramCommand& command) {
+  const auto image = container::load_image(wanted.name);
+  container::account_of(wanted.user.empty() ? image->user : wanted.user, *image->files);
+  for (const auto& [target, mounted] : wanted.mounts) {
+    const auto source = std::filesystem::path(command.directory) / mounted;
+    if (host_view().mode_of(source) == 0)
+      throw ConfigError(fmt::format("there is no file {} to mount", source.string()));
+  }
+  if (image->entry_point.empty() && image->command.empty() && command.line.empty() &&
+      wanted.entry_point.empty())
+    throw ConfigError("neither the role nor its image has a command");
+}
+
+}  // namespace
+
+std::set<std::string> roles_with_images(const Scenario& scenario) {
+  std::set<std::string> roles;
+  for (const programs::RolePlan& role : programs::plan_of(scenario).roles) {
+    if (role.image) roles.insert(role.name());
+  }
+  return roles;
+}
+
+std::optional<Objection> missing_image(const Scenario& scenario) {
+  const std::vector<programs::RolePlan> roles = programs::plan_of(scenario).roles;
+  for (size_t i = 0; i < roles.size(); ++i) {
+    try {
+      if (const auto& image = roles[i].image) require_usable_image(*image, roles[i].command);
+    } catch (const ConfigError& error) {
+      return Objection{fmt::format("role[{}]", i),
+                       fmt::format("{}: {}", roles[i].name(), plain(error.what()))};
+    }
+  }
+  return std::nullopt;
+}
+
+std::map<std::string, std::string> image_digests(const Scenario& scenario) {
+  std::map<std::string, std::string> digests;
+  for (const programs::RolePlan& role : programs::plan_of(scenario).roles) {
+    try {
+      if (role.image) digests.emplace(role.name(), container::load_image(role.image->name)->digest);
+    } catch (const ConfigError&) {
+      // missing_image() says why.
+    }
+  }
+  return digests;
+}
+
+std::vector<std::string> changes_since_image_lines(const Scenario& scenario,
+                                                   std::string_view reproducer) {
+  const std::map<std::string, std::string> present = image_digests(scenario);
+  std::istringstream lines{std::string(reproducer)};
+  std::vector<std::string> changes;
+  for (std::string line; std::getline(lines, line);) {
+    if (!line.starts_with(kImageLine)) continue;
+    std::string recorded;
+    std::string role;
+    std::istringstream(line.substr(kImageLine.size())) >> recorded >> role;
+    const auto found = present.find(role);
+    if (found == present.end() || found->second == recorded) continue;
+    changes.push_back(
+        fmt::format("the image of {} is not what was recorded: its digest was {}, and is {}", role,
+                    recorded, found->second));
+  }
+  return changes;
+}
+
+}  // namespace seedbed

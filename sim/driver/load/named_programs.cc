@@ -1,0 +1,224 @@
+#include "sim/driver/load/named_programs.h"
+
+#include <fmt/format.h>
+
+#include <filesystem>
+#include <fstream>
+#include <map>
+#include <sstream>
+#include <vector>
+
+#include "sim/child/command.h"
+#include "sim/child/host/host_view.h"
+#include "sim/child/secrets/secrets.h"
+#include "sim/child/test_template.h"
+#include "sim/child/variables.h"
+#include "sim/core/check.h"
+#include "sim/core/hash.h"
+#include "sim/core/join.h"
+#include "sim/driver/load/named_images.h"
+#include "sim/guest/guest.h"
+#include "sim/guest/trace/launch.h"
+#include "sim/report/text.h"
+#include "sim/run/plan/subject.h"
+#include "sim/run/roles/composer_role.h"
+#include "sim/run/roles/program_roles.h"
+
+namespace seedbed {
+namespace {
+
+constexpr std::string_view kProgramLine = "# program ";
+constexpr size_t kHashDigits = 16;
+
+struct CommandOfRole {
+  std::string field;
+  ChildCommand command;
+  const run::Role* role = nullptr;  // whose variables and packages apply; null for a checker
+};
+
+// Those that run programs of the host.
+std::vector<CommandOfRole> commands_of_roles(const run::Scenario& data,
+                                             const std::set<std::string>& with_images) {
+  std::vector<CommandOfRole> commands;
+  for (int i = 0; i < data.role_size(); ++i) {
+    const run::Role& role = data.role(i);
+    const ProgramCommand own = command_of(data, &role);
+    const auto add = [&](const std::string& name, const std::string& line) {
+      commands.push_back({fmt::format("role[{}].{}", i, name), {line, own.directory}, &role});
+    };
+    if (!is_composer(data, role) || !role.command().empty()) add("command", own.line);
+    if (!role.earlier_command().empty()) add("earlier_command", role.earlier_command());
+    if (!role.join_command().empty()) add("join_command", role.join_command());
+    if (!role.add_member().empty()) add("add_member", role.add_member());
+    if (!role.remove_member().empty()) add("remove_member", role.remove_member());
+    if (!role.ready().empty()) add("ready", role.ready());
+    for (int j = 0; j < role.setup_size(); ++j) add(fmt::format("setup[{}]", j), role.setup(j));
+  }
+  for (int i = 0; i < data.setup_size(); ++i) {
+    commands.push_back(
+        {fmt::format("setup[{}]", i), {data.setup(i), data.directory()}, role_of(data, NodeId{1})});
+  }
+  for (int i = 0; i < data.checker_size(); ++i) {
+    commands.push_back({fmt::format("checker[{}].command", i),
+                        {data.checker(i).command(), data.checker(i).directory()}});
+  }
+  std::erase_if(commands, [&](const CommandOfRole& named) {
+    return named.role != nullptr && with_images.contains(named.role->name());
+  });
+  return commands;
+}
+
+// The path of the program that `word` names, or else `word`.
+std::string executable_of(const CommandOfRole& named, const std::string& word) {
+  std::vector<std::string> changes;
+  if (named.role != nullptr) changes.assign(named.role->env().begin(), named.role->env().end());
+  return find_on_path(word, named.command.directory, changes);
+}
+
+std::string complaint_about_program(const CommandOfRole& named) {
+  const std::vector<std::string> words = words_of(named.command);
+  if (words.empty()) return "the role has no command: give it one, or name one with --command";
+  // A placeholder in the name of the program is known only on the node.
+  if (words.front().find('{') != std::string::npos) return "";
+  if (executable_of(named, words.front()) != words.front()) return "";
+  const bool is_a_file =
+      words.front().find('/') != std::string::npos &&
+      S_ISREG(host_view().mode_of(std::filesystem::path(named.command.directory) / words.front()));
+  if (is_a_file || named.role == nullptr || named.role->package().empty())
+    return complaint_about(named.command);
+  return fmt::format("{} is not installed: the role {} needs the package{} {}", words.front(),
+                     named.role->name(), named.role->package_size() > 1 ? "s" : "",
+                     join_with(named.role->package(), " "));
+}
+
+std::filesystem::path template_path(const run::Scenario& data, const run::Role& role,
+                                    const run::RoleFile& file) {
+  return std::filesystem::path(command_of(data, &role).directory) / file.template_();
+}
+
+// Empty if the scenario has no test template, or one that can be run.
+std::string complaint_about_test_template(const run::Scenario& data) {
+  try {
+    if (!data.test_template().empty()) read_test_templates(test_template_folder(data));
+    return "";
+  } catch (const ConfigError& error) {
+    return error.what();
+  }
+}
+
+// The hashes of the files that commands and templates name, by the words that name them.
+std::map<std::string, std::string> hashes_of_named_files(const Scenario& scenario) {
+  const run::Scenario& data = scenario.data;
+  std::map<std::string, std::string> hashes;
+  const auto add = [&](const std::string& word, const std::filesystem::path& path) {
+    std::error_code ignored;
+    if (hashes.contains(plain(word)) || !is_regular_file(path, ignored)) return;
+    std::ifstream file(path, std::ios::binary);
+    std::string block(size_t{1} << 20, '\0');
+    uint64_t hash = 0;
+    while (file.read(block.data(), std::ssize(block)).gcount() > 0)
+      hash = quick_hash({block.data(), static_cast<size_t>(file.gcount())}, hash);
+    hashes[plain(word)] = fmt::format("{:0{}x}", hash, kHashDigits);
+  };
+  for (const CommandOfRole& named : commands_of_roles(data, roles_with_images(scenario))) {
+    const std::filesystem::path start = named.command.directory;
+    const std::vector<std::string> words = words_of(named.command);
+    for (const std::string& word : words) {
+      const std::string found = &word == words.data() ? executable_of(named, word) : word;
+      // A node has a /proc of its own.
+      if (!word.starts_with("/proc/"))
+        add(word, found == word ? start / word : std::filesystem::path(found));
+    }
+  }
+  for (const run::Role& role : data.role()) {
+    for (const run::RoleFile& file : role.file())
+      add(file.template_(), template_path(data, role, file));
+  }
+  if (data.test_template().empty() || !complaint_about_test_template(data).empty()) return hashes;
+  for (const TestTemplate& one : read_test_templates(test_template_folder(data))) {
+    for (const TestCommand& test : one.commands)
+      add(test.name, std::filesystem::path(one.folder) / words_of(test.command).front());
+  }
+  return hashes;
+}
+
+}  // namespace
+
+std::optional<Objection> missing_for_roles(const run::Scenario& data,
+                                           const std::set<std::string>& with_images) {
+  for (const CommandOfRole& named : commands_of_roles(data, with_images)) {
+    if (std::string complaint = complaint_about_program(named); !complaint.empty())
+      return Objection{named.field, std::move(complaint)};
+  }
+  for (int i = 0; i < data.role_size(); ++i) {
+    for (int j = 0; j < data.role(i).file_size(); ++j) {
+      const run::RoleFile& file = data.role(i).file(j);
+      const std::filesystem::path path = template_path(data, data.role(i), file);
+      if (std::error_code ignored; file.template_().empty() || is_regular_file(path, ignored))
+        continue;
+      return Objection{fmt::format("role[{}].file[{}].template", i, j),
+                       fmt::format("there is no file {}", path.lexically_normal().string())};
+    }
+  }
+  return std::nullopt;
+}
+
+std::optional<Objection> missing_for_servers(const Scenario& scenario) {
+  const ProgramScope scope(scenario.inputs);
+  const run::Scenario& data = scenario.data;
+  const std::string& obstacle = guest::support().obstacle;
+  // A shortage of the host is no mistake of the user's, and makes the runs inconclusive.
+  if (!obstacle.empty() && guest::shortage_behind_obstacle() == Shortage::kNone) {
+    return Objection{
+        "protocol",
+        fmt::format("real servers need the supervisor, which cannot run here ({}): it takes x86-64 "
+                    "Linux and permission to trace child processes; in a container, --cap-add "
+                    "SYS_PTRACE --security-opt seccomp=unconfined",
+                    obstacle)};
+  }
+  if (std::string complaint = complaint_about_test_template(data); !complaint.empty())
+    return Objection{"test_template", std::move(complaint)};
+  if (auto missing = missing_for_roles(data, roles_with_images(scenario))) return missing;
+  return missing_image(scenario);
+}
+
+void require_secrets(const Scenario& scenario) {
+  if (!subject_of(scenario).is_users_code) return;
+  const std::set<std::string> missing = missing_secrets(to_text(scenario));
+  if (missing.empty()) return;
+  throw ConfigError(fmt::format(
+      "the run needs the real value of {}, which no reproducer holds: set that variable",
+      join_with(missing, ", ")));
+}
+
+void require_servers(const Scenario& scenario, std::string_view file) {
+  require_secrets(scenario);
+  if (!subject_of(scenario).has_own_io) return;
+  if (const std::optional<Objection> missing = missing_for_servers(scenario))
+    throw ConfigError(file.empty() ? missing->what : fmt::format("{}: {}", file, missing->what));
+}
+
+std::vector<std::string> changes_since_hash_lines(const Scenario& scenario,
+                                                  std::string_view reproducer) {
+  if (!subject_of(scenario).has_own_io ||
+      reproducer.find("\n# The hashes of") == std::string_view::npos)
+    return {};
+  const std::map<std::string, std::string> present = hashes_of_named_files(scenario);
+  std::istringstream lines{std::string(reproducer)};
+  std::vector<std::string> changes = changes_since_image_lines(scenario, reproducer);
+  for (std::string line; std::getline(lines, line);) {
+    if (line.ends_with('\r')) line.pop_back();
+    if (!line.starts_with(kProgramLine) || line.size() <= kProgramLine.size() + kHashDigits)
+      continue;
+    const std::string recorded = line.substr(kProgramLine.size(), kHashDigits);
+    const std::string word = line.substr(kProgramLine.size() + kHashDigits + 1);
+    const auto found = present.find(word);
+    if (found != present.end() && found->second == recorded) continue;
+    changes.push_back(fmt::format("{} is not what was recorded: its hash was {}, and {}", word,
+                                  recorded,
+                                  found == present.end() ? "it is gone" : "is " + found->second));
+  }
+  return changes;
+}
+
+}  // namespace seedbed

@@ -1,0 +1,49 @@
+#include "sim/driver/replay/kept_result.h"
+
+#include "sim/core/check.h"
+#include "sim/explore/replay/differences.h"
+#include "sim/run/plan/subject.h"
+
+namespace seedbed {
+namespace {
+
+// A bug that vanishes without an edit is not fixed: something else on this machine hides it.
+void compare_with_recording(const PreparedReplay& ready, KeptResult& kept) {
+  RegressionResult& result = kept.result;
+  const trace::Manifest& manifest = ready.reproducer.manifest;
+  const Differences found = manifest.kernel().empty()
+                                ? Differences()
+                                : differences_from(manifest, ready.present, result.run);
+  kept.programs_changed = found.programs_changed || !ready.known_changes.empty();
+  if (!result.ok || kept.programs_changed || result.scenario_changed) return;
+  result.what = found.likely.empty() ? "passes, but no input is known to have changed"
+                                     : "passes, but no program is known to have changed";
+  kept.differences = found.lines();
+}
+
+}  // namespace
+
+KeptResult judge_kept(Runner& runner, const StoredReproducer& stored, const KeptOptions& options,
+                      const DriverContext& context) {
+  const Scenario& recorded = stored.reproducer.scenario;
+  KeptResult kept{.has_programs = subject_of(recorded).is_users_code && recorded.mutant.empty()};
+  try {
+    const PreparedReplay ready = prepare_replay(stored, options.code, context);
+    CHECK(ready.reproducer.bundle.empty());
+    kept.remark = ready.remark;
+    kept.restored = ready.restored;
+    kept.has_other_programs = ready.has_other_programs;
+    kept.result = check_regression(runner, ready.reproducer, ready.present,
+                                   {.nearby = options.nearby,
+                                    .revision = context.revision,
+                                    .interrupted = context.interrupted});
+    if (kept.has_programs) compare_with_recording(ready, kept);
+    kept.result.run.programs.reset();  // a caller keeps many results, and these logs are large
+  } catch (const ConfigError& error) {
+    kept.is_unusable = true;
+    kept.result = {.what = std::string("cannot run: ") + error.what()};
+  }
+  return kept;
+}
+
+}  // namespace seedbed

@@ -1,0 +1,35 @@
+// KeptResult: what a kept reproducer says about the present code. `regress` and `test` share it.
+//
+//   const KeptResult kept = judge_kept(runner, read_stored(path, protocols), {}, context);
+//   kept.result.what   // "stays fixed"
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "sim/driver/replay/prepared_replay.h"
+#include "sim/explore/reproducer/regress.h"
+
+namespace seedbed {
+
+struct KeptOptions {
+  TestPresentCode code = {};
+  uint32_t nearby = RegressionOptions().nearby;
+};
+
+struct KeptResult {
+  RegressionResult result = {};
+  bool has_programs = false;  // and no planted bug
+  bool is_unusable = false;   // its scenario is invalid, or a program is absent or cannot be built
+  bool programs_changed = false;              // as far as is known
+  bool has_other_programs = false;            // than a replay of the file would run
+  std::string remark = {};                    // on its scenario
+  std::vector<std::string> restored = {};     // the variables that got their recorded values
+  std::vector<std::string> differences = {};  // sentences, if it passes without a known change
+};
+
+// Blocks.
+KeptResult judge_kept(Runner& runner, const StoredReproducer& stored, const KeptOptions& options,
+                      const DriverContext& context);
+
+}  // namespace seedbed

@@ -1,0 +1,109 @@
+#include "sim/driver/replay/prepared_replay.h"
+
+#include <algorithm>
+
+#include "sim/child/secrets/secrets.h"
+#include "sim/core/check.h"
+#include "sim/core/join.h"
+#include "sim/driver/bundle/bundles.h"
+#include "sim/driver/flaky/suite/rebuild.h"
+#include "sim/driver/load/named_programs.h"
+#include "sim/driver/replay/present_scenario.h"
+#include "sim/explore/replay/program_paths.h"
+#include "sim/explore/replay/recorded_rules.h"
+#include "sim/explore/replay/variables.h"
+#include "sim/run/plan/subject.h"
+
+namespace seedbed {
+namespace {
+
+// Earlier releases wrote the way to their own installation for the programs of a ready scenario.
+void find_ready_scenario(Reproducer& reproducer, const DriverContext& context) {
+  run::Scenario& data = reproducer.scenario.data;
+  const auto is_gone = [](const std::string& directory) {
+    std::error_code ignored;
+    return !directory.empty() && !std::filesystem::is_directory(directory, ignored);
+  };
+  const bool has_lost_roles = std::ranges::any_of(data.role(), is_gone, &run::Role::directory);
+  if (!reproducer.origin.by_name || !(has_lost_roles || is_gone(data.directory()))) return;
+  if (const auto present = present_scenario(reproducer, context))
+    copy_directories(present->scenario.data, data);
+}
+
+// A bundle's scenario has the texts of its templates, which would hide an edit of them.
+void use_present_templates(const run::Scenario& present, run::Scenario& packed) {
+  for (int i = 0; i < std::min(present.role_size(), packed.role_size()); ++i)
+    *packed.mutable_role(i)->mutable_file() = present.role(i).file();
+}
+
+void turn_to_present_code(PreparedReplay& ready, const std::string& path,
+                          const TestPresentCode& purpose, const DriverContext& context) {
+  Reproducer& reproducer = ready.reproducer;
+  const bool was_packed = !std::exchange(reproducer.bundle, "").empty();
+  if (was_packed) move_into_checkout(reproducer, path);
+  const Rebuilt rebuilt = rebuild_test(reproducer, purpose.build_folder);
+  if (rebuilt == Rebuilt::kOtherBinary)
+    ready.known_changes.emplace_back("the test's binary has changed");
+  ready.has_other_programs = was_packed || rebuilt != Rebuilt::kNothing;
+
+  std::optional<PresentScenario> present;
+  if (rebuilt == Rebuilt::kNothing)
+    present = purpose.scenario ? purpose.scenario : present_scenario(reproducer, context);
+  if (!present) {
+    ready.remark = was_packed && reproducer.origin.hash == 0
+                       ? "this older bundle names no scenario file, so the present programs ran in "
+                         "the recorded scenario"
+                       : remark_on_scenario(reproducer, context);
+    require_servers(reproducer.scenario);
+    ready.present = reproducer.scenario;
+    return;
+  }
+  if (const auto names = replace_env_file(reproducer.scenario, *present); !names.empty())
+    ready.remark = "an env file is absent, so these variables have their recorded values: " +
+                   join_with(names, ", ");
+  ready.present = std::move(present->scenario);
+  copy_rules(reproducer.scenario, ready.present);
+  if (was_packed) use_present_templates(ready.present.data, reproducer.scenario.data);
+}
+
+}  // namespace
+
+PreparedReplay prepare_replay(const StoredReproducer& stored, const ReplayPurpose& purpose,
+                              const DriverContext& context) {
+  PreparedReplay ready{.reproducer = stored.reproducer, .present = stored.reproducer.scenario};
+  Reproducer& reproducer = ready.reproducer;
+  CHECK(reproducer.scenario.inputs == nullptr);
+  const auto* const repeat = std::get_if<RepeatRecordedRun>(&purpose);
+  if (repeat != nullptr && !repeat->overlays.empty() && reproducer.bundle.empty())
+    throw ConfigError("--overlay is for a bundle: see `pack --help`");
+  if (!subject_of(reproducer.scenario).is_users_code) return ready;
+
+  const std::string text = to_text(reproducer.scenario);
+  // Loading a Compose file teaches this process the secrets of its env files.
+  if (!missing_secrets(text).empty()) remark_on_scenario(reproducer, context);
+  treat_as_public(text);
+
+  if (repeat == nullptr) {
+    turn_to_present_code(ready, stored.path, std::get<TestPresentCode>(purpose), context);
+  } else if (reproducer.bundle.empty()) {
+    find_ready_scenario(reproducer, context);
+  } else {
+    use_bundle(reproducer.bundle, repeat->overlays, reproducer.scenario);
+  }
+  if (repeat != nullptr) ready.present = reproducer.scenario;
+  ready.restored = give_recorded_variables(reproducer.manifest, ready.present);
+  reproducer.scenario.inputs = ready.present.inputs;
+  for (std::string& change : changes_since_hash_lines(ready.present, stored.text))
+    ready.known_changes.push_back(std::move(change));
+  return ready;
+}
+
+RecordedRun prepare_replay(TraceReader& reader, std::span<const ProtocolSpec> protocols) {
+  RecordedRun recorded = recorded_run(reader, protocols);
+  for (TraceEvent event; reader.next(&event);) {
+  }
+  if (reader.complete()) give_recorded_variables(reader.footer()->manifest(), recorded.scenario);
+  return recorded;
+}
+
+}  // namespace seedbed
