@@ -13,7 +13,7 @@
 
 #include "sim/run/components/component_client.h"
 #include "sim/run/run.h"
-#include "tests/mutants/tables.h"
+#include "tests/commands/mutants/tables.h"
 
 namespace seedbed {
 

@@ -9,7 +9,7 @@ const root = dirname(fileURLToPath(import.meta.url));
 const read = (path) => readFileSync(resolve(root, path), "utf8");
 const sha256 = (text, encoding) => createHash("sha256").update(text).digest(encoding);
 
-// tests/page/sources computes the same with sha256sum.
+// tests/commands/page/sources computes the same with sha256sum.
 function hashOfSources() {
   const sources = readdirSync(resolve(root, "src"), { recursive: true })
     .map((path) => `src/${path}`)

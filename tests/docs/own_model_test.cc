@@ -7,8 +7,8 @@
 #include "sim/check/linear/linearizability_checker.h"
 #include "sim/run/protocol.h"
 // ---
-#include "tests/check/script.h"
 #include "tests/docs/account.h"
+#include "tests/engine/check/script.h"
 
 namespace seedbed::docs {
 namespace {

@@ -13,7 +13,7 @@ import unittest
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-sys.path.append(str(ROOT / "tests/images"))
+sys.path.append(str(ROOT / "tests/programs/images"))
 
 from builder import archive, host_programs, saved  # noqa: E402
 
@@ -106,7 +106,7 @@ class Programs(Case):
         self.seedbed(PASS, "PASS", "run", "servers/example", *SHORT)
 
     def test_an_embedded_store(self):
-        self.copy("tests/stores/log_store.py", "nodes/python/store/seedbed_store.py")
+        self.copy("tests/programs/stores/log_store.py", "nodes/python/store/seedbed_store.py")
         self.seedbed(PASS, "PASS", "run", "servers/store", *SHORT, "--command",
                      f"{PYTHON} log_store.py", "--set", "workload.max_value_bytes=2000")
 

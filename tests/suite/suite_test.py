@@ -97,7 +97,8 @@ class Case(unittest.TestCase):
             [{"file": f"{self.clone}/sim/guest/kernel.cc", "command": "c++ -o kernel.o"}]))
         for folder in folders:
             name = "servers:Snapshots.Run" if folder == "servers" else folder
-            self.append(f"tests/{folder}/CMakeLists.txt", "")
+            group = "programs/" if folder == "guest" else ""
+            self.append(f"tests/{group}{folder}/CMakeLists.txt", "")
             self.append("fake_build/CTestTestfile.cmake", f"subdirs(tests/{folder})\n")
             self.append(f"fake_build/tests/{folder}/CTestTestfile.cmake", f"""
                 add_test({name} ../../../../test {folder})
@@ -174,7 +175,7 @@ class Outcomes(Case):
         self.run_suite("tests")
         self.assertIn("than their budget for raft", self.output)
         log = (self.clone / "build/test.log").read_text()
-        self.assertIn("820.0  tests/raft\n", log)
+        self.assertIn("820.0  raft\n", log)
         self.assertEqual(re.findall(r"  test(\d+)\n", log), [str(n) for n in range(40, 10, -1)])
 
     def test_only_the_modes_that_use_linters_and_slurm_ask_for_them(self):

@@ -144,7 +144,7 @@ std::vector<Layer> layers_above_sim() {
        {"sim/", "tools/cli/cli.h", "protocols/parts/"},
        {"fmt/", "raft.h"}},
       // C programs, which the tests run with and without the supervisor.
-      {"tests/data_directory/programs/",
+      {"tests/programs/data_directory/programs/",
        {},
        {"sys/", "errno.h", "fcntl.h", "stdio.h", "stdlib.h", "string.h", "unistd.h"}},
       // The program whose system calls the instruction counts supervise.

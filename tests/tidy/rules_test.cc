@@ -65,7 +65,7 @@ TEST(Includes, StayWithinTheLayer) {
   EXPECT_EQ(includes_of("sim/world/a.h", "\"sim/core/time.h\"").size(), 0u);
   EXPECT_EQ(includes_of("sim/core/a.h", "<vector>").size(), 0u);
   EXPECT_EQ(includes_of("sim/report/a.h", "\"sim/explore/hunt.h\"").size(), 0u);
-  EXPECT_EQ(includes_of("tests/run/a_test.cc", "\"protocols/registry.h\"").size(), 0u);
+  EXPECT_EQ(includes_of("tests/engine/run/a_test.cc", "\"protocols/registry.h\"").size(), 0u);
 }
 
 TEST(Includes, OfAProtocolDependOnThePartThatTheFilePlays) {
@@ -274,7 +274,7 @@ TEST(Compat, IsIncludedOnlyByItselfAndByTests) {
   const std::string text = "#include \"sim/check/compat/old.h\"\n";
   EXPECT_EQ(check_includes({"sim/check/new.cc", text}).size(), 1u);
   EXPECT_EQ(check_includes({"sim/check/compat/old.cc", text}).size(), 0u);
-  EXPECT_EQ(check_includes({"tests/check/old_test.cc", text}).size(), 0u);
+  EXPECT_EQ(check_includes({"tests/engine/check/old_test.cc", text}).size(), 0u);
 }
 
 TEST(PragmaOnce, IsNeededOnce) {

@@ -151,7 +151,8 @@ Findings check_function_length(const SourceFile& file) {
 
 Findings check_depth(const SourceFile& file) {
   const auto folders = std::count(file.path.begin(), file.path.end(), '/');
-  if (folders <= kMaxFolders) return {};
+  const int groups = file.path.starts_with("tests/") ? 1 : 0;  // such as tests/engine
+  if (folders - groups <= kMaxFolders) return {};
   return {{file.path, 0, "depth", "more than four folders deep"}};
 }
 

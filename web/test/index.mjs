@@ -1,4 +1,5 @@
-// All tests in one process, so that they share one browser. tests/page/with_packages runs this.
+// All tests in one process, so that they share one browser.
+// tests/commands/page/with_packages runs this.
 import "./run.mjs";
 import "./history.mjs";
 import "./programs.mjs";

@@ -245,7 +245,7 @@ test("an action shows before the run is judged, and is taken back if it is refus
 
 for (const name of PUZZLES) {
   test(`clicks solve the puzzle ${name}`, async () => {
-    const solutions = JSON.parse(readFileSync(`${root}/tests/play/solutions.json`));
+    const solutions = JSON.parse(readFileSync(`${root}/tests/commands/play/solutions.json`));
     await withPlay(["--puzzle", name], async (page) => {
       assert.equal(await textOf(page, ".puzzle .badge"), "PUZZLE");
       await click(page, /^Hint 1 of/);
@@ -262,7 +262,7 @@ for (const name of PUZZLES) {
 
 test("the Python solution of the Raft exercise replaces a crashed leader", async () => {
   seedbed(0, "learn", "start", "raft", "--lang", "python");
-  write("raft/node.py", readFileSync(`${root}/tests/learn/solutions/raft.py`));
+  write("raft/node.py", readFileSync(`${root}/tests/commands/learn/solutions/raft.py`));
   await withPlay(["raft", "--stage", "replication"], async (page) => {
     await goToTime(page, SECOND);
     const leader = await leaderOf(page);

@@ -1,6 +1,6 @@
 // Methods: ways to a verdict about one object that are faster than the search, where values or
 // reads tell enough of the order. Each is a pure function that may give up; what it says is proven
-// beside it, and compared with all orders in tests/check.
+// beside it, and compared with all orders in tests/engine/check.
 //
 //   const MethodResult result = register_method().decide(problem);
 //   if (result.status == MethodStatus::kLinearizable) use(result.order);

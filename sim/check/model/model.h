@@ -15,8 +15,9 @@
 //                     .observed = ...};
 //   check_linearizable(history, light);
 //
-// Everything beside `step` tells the checker what it may rely upon; tests/check/model/model_test.cc
-// tries these promises on small states, and should do so for each new model.
+// Everything beside `step` tells the checker what it may rely upon;
+// tests/engine/check/model/model_test.cc tries these promises on small states, and should do so for
+// each new model.
 //
 // Most models describe a single key. That a history of several is linearizable if it is so for each
 // key alone is the locality theorem of Herlihy and Wing (TOPLAS 1990).

@@ -3,7 +3,8 @@
 // Their arguments and results are integers or pointers, passed in registers or, from the seventh
 // on, on the stack. None takes more than eight, so one signature forwards them all. Each wrapper
 // has its own C++ name and the C library's symbol name. Symbols that this version of the library
-// lacks are never looked up. `tests/core/c_library.txt` says why other functions are not guarded.
+// lacks are never looked up. `tests/engine/core/c_library.txt` says why other functions are not
+// guarded.
 #include <cerrno>
 #include <string_view>
 

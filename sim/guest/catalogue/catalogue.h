@@ -1,6 +1,6 @@
 // The catalogue declares how far the supervisor supports each system call of Linux 6.17 on x86-64.
 // `seedbed list syscalls`, --strace and docs/reference/syscalls.md come from it, and
-// tests/guest/table_test.cc compares it with the handlers and the filter.
+// tests/programs/guest/table_test.cc compares it with the handlers and the filter.
 //
 //   find_declaration(316)->note   // "no RENAME_EXCHANGE ..."
 #pragma once

@@ -1,5 +1,6 @@
 // CrashRules: how the file systems differ in what a power cut can lose. Those of ext4 and XFS are
-// for the default options; tests/data_directory/losses_test.py compares them with real images.
+// for the default options; tests/programs/data_directory/losses_test.py compares them with real
+// images.
 #pragma once
 
 #include "sim/core/time.h"

@@ -27,8 +27,8 @@
 #include "protocols/two_phase_commit/spec.h"
 #include "sim/check/linear/linearizability.h"
 #include "sim/run/run.h"
-#include "tests/bench/echo_world.h"
-#include "tests/bench/made_history.h"
+#include "tests/commands/bench/echo_world.h"
+#include "tests/commands/bench/made_history.h"
 
 namespace seedbed {
 namespace {

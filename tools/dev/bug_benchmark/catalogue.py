@@ -1,4 +1,4 @@
-"""Projects and their public bugs, as the files of tests/known_bugs/projects describe them."""
+"""Projects and their public bugs, from the files of tests/programs/known_bugs/projects."""
 
 from __future__ import annotations
 

@@ -126,7 +126,8 @@ def read_arguments() -> argparse.Namespace:
     parser.add_argument("--control-seconds", type=float, default=0, metavar="N",
                         help="the least core-seconds for each control [0]")
     parser.add_argument("--first-seed", type=int, default=1, metavar="N", help="[1]")
-    parser.add_argument("--projects", type=Path, default=ROOT / "tests/known_bugs/projects",
+    parser.add_argument("--projects", type=Path,
+                        default=ROOT / "tests/programs/known_bugs/projects",
                         metavar="FOLDER", help="with a TOML file for each project")
     return parser.parse_args()
 

@@ -148,9 +148,10 @@ def main() -> int:
     command, build, jobs, *files = sys.argv[1:]
     linter = Linter(command, Path(build), read_flags(Path(build)))
     if f"{LIBRAFT}/main.cc" not in linter.flags:  # its optional library is not installed
-        files = [file for file in files if not file.startswith((LIBRAFT, "tests/libraft/"))]
+        files = [file for file in files
+                 if not file.startswith((LIBRAFT, "tests/commands/libraft/"))]
     # Files that the build does not compile are programs for learners, each with its own main().
-    alone = [f for f in files if f.startswith(("nodes/", "tests/learn/solutions/"))]
+    alone = [f for f in files if f.startswith(("nodes/", "tests/commands/learn/solutions/"))]
     units = group([file for file in files if file not in alone], int(jobs))
     units += [Unit([file]) for file in alone]
     units.sort(key=Unit.sources, reverse=True)

@@ -12,9 +12,10 @@ language_of() {
   case $1 in
     tests/released/*) ;;                        # kept as users wrote them
     tests/consumer/*.cc | tests/consumer/*.h) ;;  # projects of their own, with their own flags
-    tests/data_directory/programs/*.h) ;;       # C, linted with the files that include it
+    tests/programs/data_directory/programs/*.h) ;;       # C, linted with the files that include it
     # These compile only with the library under test.
-    tests/known_bugs/*.go | tests/known_bugs/*.rs | tests/known_bugs/*.java) ;;
+    tests/programs/known_bugs/*.go | tests/programs/known_bugs/*.rs) ;;
+    tests/programs/known_bugs/*.java) ;;
     *.cc | *.h) echo cpp ;;
     *.c) echo c ;;
     *.java) echo java ;;

@@ -1,4 +1,4 @@
-"""The pages that report benchmarks of tests/bench."""
+"""The pages that report benchmarks of tests/commands/bench."""
 import tempfile
 from pathlib import Path
 

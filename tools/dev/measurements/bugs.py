@@ -1,11 +1,11 @@
-"""The pages on planted bugs, from the scripts of tests/mutants."""
+"""The pages on planted bugs, from the scripts of tests/commands/mutants."""
 import math
 from statistics import median
 
 from .pages import ROOT, fill, table, write_csv
 from .runner import SEEDBED, Options, run
 
-SCRIPTS = ROOT / "tests" / "mutants"
+SCRIPTS = ROOT / "tests/commands/mutants"
 LIMIT = 1  # core-seconds of one range
 
 

@@ -1,4 +1,4 @@
-"""The cost of the programs in tests/bench/programs: natively, and under two builds of Seedbed."""
+"""The cost of tests/commands/bench/programs: natively, and under two builds of Seedbed."""
 import re
 import shlex
 import shutil
@@ -151,7 +151,7 @@ def compare(builds: dict[str, Path], pattern: str, scratch: Path, *, rounds: int
     cases = [case for case in CASES if re.search(pattern, case.name)]
     if not cases:
         raise MeasurementError(f"no case matches; they are {', '.join(c.name for c in CASES)}")
-    folder = Path(shutil.copytree(ROOT / "tests/bench/programs", scratch / "programs"))
+    folder = Path(shutil.copytree(ROOT / "tests/commands/bench/programs", scratch / "programs"))
     results, rows, unbuilt = {}, [], []
     for case in cases:
         print(f"  {case.name}", file=sys.stderr)
@@ -189,7 +189,8 @@ def published_row(case: Case, description: str, folder: Path, rounds: int) -> Ro
 def computing(options: Options) -> None:
     cases = {case.name: case for case in CASES}
     with tempfile.TemporaryDirectory() as scratch:
-        folder = Path(shutil.copytree(ROOT / "tests/bench/programs", Path(scratch) / "programs"))
+        folder = Path(shutil.copytree(ROOT / "tests/commands/bench/programs",
+                                      Path(scratch) / "programs"))
         for block, descriptions in PUBLISHED.items():
             rows = [published_row(cases[name], description, folder, options.size(1))
                     for name, description in descriptions.items()]

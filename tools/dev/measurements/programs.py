@@ -66,7 +66,7 @@ def runtimes(_: Options) -> None:
     rows = []
     with tempfile.TemporaryDirectory() as temporary:
         folder = Path(temporary) / "programs"
-        shutil.copytree(ROOT / "tests/guest/programs", folder)
+        shutil.copytree(ROOT / "tests/programs/guest/programs", folder)
         for name, version_command, build, node in RUNTIMES:
             run("sh", "-c", build, cwd=folder)
             command = [SEEDBED, "run", "maelstrom/unique-ids", "--command", node, "--seed", 1]
@@ -102,7 +102,7 @@ def grading(options: Options) -> None:
     seeds = options.size(2)
     with tempfile.TemporaryDirectory() as temporary:
         folder = Path(temporary)
-        run(ROOT / "tests/learn/make_class", SEEDBED, folder / "class")
+        run(ROOT / "tests/commands/learn/make_class", SEEDBED, folder / "class")
         graded = run(SEEDBED, "learn", "grade", *sorted(folder.glob("class/*")), "--exercise",
                      "docs/examples/seats", "--seeds", seeds, "--key", "winter", "--jobs", 1,
                      "--csv", folder / "grades.csv", accept=(0, 4))  # 4: not all have points

@@ -25,7 +25,7 @@ class Bug:
 
 
 def known_bug(folder: str) -> str:
-    return str(ROOT / "tests" / "known_bugs" / folder / "scenario.textproto")
+    return str(ROOT / "tests/programs/known_bugs" / folder / "scenario.textproto")
 
 
 def public_bugs(options: Options) -> list[Bug]:

@@ -27,7 +27,7 @@ def read_costs(file: Path, preset: str) -> list[Cost]:
     """Reads the rows of tests/budget/processor_time.h. Only the release build has budgets."""
     text = file.read_text(errors="replace") if file.exists() else ""
     where = "" if preset == "release" else f" in {preset}"
-    return [Cost(test + where, f"tests/{folder}{where}", float(seconds), "" if where else protocol)
+    return [Cost(test + where, folder + where, float(seconds), "" if where else protocol)
             for folder, protocol, seconds, test
             in re.findall(r"^(\S+) (\S+) ([\d.]+) (.+)", text, re.MULTILINE)]
 

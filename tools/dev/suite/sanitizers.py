@@ -20,7 +20,7 @@ BOTH_SANITIZERS = "clang-asan"
 UNDEFINED_BEHAVIOR_ALONE = "clang-ubsan"
 SNAPSHOT_TESTS = "servers:Snapshots."
 SNAPSHOT_SOURCES = ("sim/guest/snapshot/", "sim/programs/node/snapshots.", "sim/run/branch/",
-                    "tests/servers/snapshot_test.cc")
+                    "tests/programs/servers/snapshot_test.cc")
 # The code that reads what other programs wrote, and a short list of commands.
 SANITIZED_TESTS = ("compose", "fuzz", "guest", "history", "images", "smoke", "traffic")
 CHANGED_SYSTEMS_IN_CI = 3  # each takes over a core-minute, and a shared part changes most systems

@@ -10,7 +10,7 @@ from suite.ctest import run_tests, tests_in
 from suite.results import Outcome, Results
 from suite.tree import ROOT
 
-# Folders of tests/.
+# Folders of tests/, without their groups.
 SMOKE = {"smoke"}
 PAGES = {"docs", "tidy"}
 PACKAGES = {"consumer", "released", "setup"}
@@ -72,7 +72,10 @@ def is_compiled(test: str) -> bool:
 
 def stages_of(mode: str) -> list[Stage]:
     """In the order in which they run. Together they have every folder of tests."""
-    folders = {file.parent.name for file in ROOT.glob("tests/*/CMakeLists.txt")} - PAGES
+    tops = {file.parent for file in ROOT.glob("tests/*/CMakeLists.txt")}
+    grouped = {file.parent for file in ROOT.glob("tests/*/*/CMakeLists.txt")
+               if file.parents[1] not in tops}
+    folders = {folder.name for folder in tops | grouped} - PAGES
     is_full = mode == "full"
     test = partial(test_release, mode)
     if is_full:

@@ -1,0 +1,4 @@
+seedbed_test(roles DEPENDS seedbed::programs seedbed::maelstrom seedbed::guest test_shell
+  SLOW Antithesis.The*
+  FULL Antithesis.ThePythonSdk*)
+add_dependencies(roles_test seedbed)

@@ -1,0 +1,118 @@
+"""The traffic of scenario.textproto in its report, in `show`, and as a capture that tshark reads.
+
+    SEEDBED=build/release/bin/seedbed python3 tests/programs/traffic/run_test.py [SUITE]
+"""
+
+import os
+import pathlib
+import re
+import shutil
+import subprocess
+import sys
+import tempfile
+import unittest
+
+SEEDBED = os.path.abspath(os.environ["SEEDBED"])
+SCENARIO = pathlib.Path(__file__).resolve().with_name("scenario.textproto")
+SKIPPED = 77
+
+
+class Case(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.folder = cls.enterClassContext(tempfile.TemporaryDirectory())
+        ran = cls.command(SEEDBED, "run", SCENARIO, "--seed", "1", "--trace", "t.trace")
+        if "need the supervisor" in ran.stderr:
+            raise unittest.SkipTest(ran.stderr.strip())
+        cls.report = ran.stdout + ran.stderr
+
+    @classmethod
+    def command(cls, *words):
+        return subprocess.run(words, cwd=cls.folder, capture_output=True, text=True,
+                              stdin=subprocess.DEVNULL, check=False)
+
+
+class Reports(Case):
+    def section(self, title):
+        """Its entries, without their times and with single blanks."""
+        self.assertIn(title, self.report)
+        text = self.report.split(title)[1].split("\n\n")[0]
+        return [" ".join(entry.split()) for entry in re.split(r"\n +\d+\.\d+ s ", text)[1:]]
+
+    def test_the_traffic_about_the_key_has_requests_with_their_replies(self):
+        post = 'customer c3 -> api n2 POST /orders [Idempotency-Key: plum] {"cents": 5}'
+        charge = ["api n2 -> db n1 INSERT INTO charges VALUES ('plum') => INSERT 0 1",
+                  "api n2 -> db n1 COMMIT => COMMIT"]
+        created = "customer c3 <- api n2 201 Created <b>x</b> [FIN]"
+        self.assertEqual(self.section("Traffic about plum"),
+                         [post, *charge, "customer c3 -> api n2 (closes the connection)", post,
+                          created, *charge, created])
+
+    def test_the_diagram_has_both_requests_and_their_sql(self):
+        diagram = " ".join(self.section("What led to it"))
+        self.assertEqual(len(re.findall(r"POST /orders[^]]*plum\]", diagram)), 2, diagram)
+        self.assertEqual(diagram.count("('plum')"), 2, diagram)
+
+    def test_the_logs_have_the_lines_that_name_the_key(self):
+        lines = self.section("What the nodes logged")
+        self.assertEqual(lines.count("n2 charged plum"), 2, lines)
+
+    def test_show_decodes_both_ends_of_a_message_and_hides_the_password(self):
+        shown = self.command(SEEDBED, "show", "t.trace").stdout
+        self.assertRegex(shown, r"n2 sends SQL #\d+ to n1: connect user=ann\n")
+        self.assertRegex(shown, r"n1 receives SQL #\d+ from n2: password \(hidden\)\n")
+        self.assertRegex(shown, r"c3 sends UDP #\d+ to n1: hello\n")
+        self.assertNotIn("sesame", shown + self.report)
+
+    def test_an_excerpt_without_packets_is_no_capture(self):
+        ran = self.command(SEEDBED, "export", "t.trace", "--to", "pcapng", "--until", "0s")
+        self.assertNotEqual(ran.returncode, 0)
+        self.assertIn("have no TCP or UDP packets", ran.stderr)
+
+
+class Captures(Case):
+    FIELDS = ("frame.time_epoch", "_ws.col.Source", "_ws.col.Destination", "http.request.uri",
+              "http.response.code", "pgsql.query", "pgsql.tag", "ip.checksum.status",
+              "tcp.checksum.status", "udp.checksum.status", "icmp.checksum.status",
+              "icmpv6.checksum.status", "_ws.expert.message")
+
+    @classmethod
+    def setUpClass(cls):
+        if shutil.which("tshark") is None:
+            raise unittest.SkipTest("needs the package tshark")
+        super().setUpClass()
+        cls.command(SEEDBED, "export", "t.trace", "--to", "pcapng", "--out", "t.pcapng")
+        # -N nd takes the names from the file alone.
+        ran = cls.command("tshark", "-r", "t.pcapng", "-N", "nd", "-T", "fields",
+                          *[f"-o{layer}.check_checksum:TRUE" for layer in ("ip", "tcp", "udp")],
+                          *[f"-e{field}" for field in cls.FIELDS])
+        cls.packets = [dict(zip(cls.FIELDS, line.split("\t"), strict=True))
+                       for line in ran.stdout.splitlines()]
+
+    def values(self, field):
+        return [packet[field] for packet in self.packets if packet[field]]
+
+    def test_tshark_decodes_http_and_postgresql_under_the_names_of_the_roles(self):
+        self.assertEqual(self.values("http.response.code"), ["201"] * 3)
+        self.assertEqual(self.values("pgsql.query").count("INSERT INTO charges VALUES ('plum')"), 2)
+        self.assertEqual(self.values("pgsql.tag"), ["INSERT 0 1", "COMMIT"] * 3)
+        posts = [packet for packet in self.packets if packet["http.request.uri"] == "/orders"]
+        self.assertEqual([(post["_ws.col.Source"], post["_ws.col.Destination"]) for post in posts],
+                         [("customer", "api")] * 3)
+        shown = self.command(SEEDBED, "show", "t.trace").stdout
+        self.assertRegex(shown, rf"{posts[-1]['frame.time_epoch'][:8]} s +c3 sends HTTP")
+
+    def test_all_checksums_are_good(self):
+        for layer in ("ip", "tcp", "udp", "icmp", "icmpv6"):
+            statuses = ",".join(self.values(f"{layer}.checksum.status")).split(",")
+            self.assertEqual(set(statuses), {"1"}, layer)
+
+    def test_tshark_finds_no_gap_in_the_sequence_numbers(self):
+        remarks = "\n".join(self.values("_ws.expert.message"))
+        self.assertIn("Connection reset", remarks)
+        self.assertNotRegex(remarks, "(?i)captured|out-of-order|retransmission|malformed|window")
+
+
+if __name__ == "__main__":
+    result = unittest.main(exit=False, verbosity=2).result
+    sys.exit(1 if not result.wasSuccessful() else SKIPPED if result.skipped else 0)
