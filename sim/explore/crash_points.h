@@ -50,8 +50,8 @@ class CrashRuns {
   // `runner` must outlive this object.
   CrashRuns(Runner& runner, const Scenario& calm, const CrashPoints& found);
 
-  // Blocks. The first run with each verdict and identity is made from the start, and runner.script()
-  // then has its faults.
+  // Blocks. The first run with each verdict and identity is made from the start, and
+  // runner.script() then has its faults.
   RunResult run(const CrashPoint& point);
   // Why some run could not use a snapshot; as a rule empty.
   const std::string& obstacle() const { return obstacle_; }

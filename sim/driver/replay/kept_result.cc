@@ -2,6 +2,7 @@
 
 #include "sim/core/check.h"
 #include "sim/explore/replay/differences.h"
+#include "sim/explore/replay/failure_identity.h"
 #include "sim/run/plan/subject.h"
 
 namespace seedbed {
@@ -15,6 +16,11 @@ void compare_with_recording(const PreparedReplay& ready, KeptResult& kept) {
                                 ? Differences()
                                 : differences_from(manifest, ready.present, result.run);
   kept.programs_changed = found.programs_changed || !ready.known_changes.empty();
+  if (result.is_other_failure) {
+    kept.differences = {
+        "recorded: " + to_string(identity_of(ready.reproducer.check, ready.reproducer.diagnosis)),
+        "now: " + to_string(identity_of(result.run.reason_check, result.run.diagnosis))};
+  }
   if (!result.ok || kept.programs_changed || result.scenario_changed) return;
   result.what = found.likely.empty() ? "passes, but no input is known to have changed"
                                      : "passes, but no program is known to have changed";

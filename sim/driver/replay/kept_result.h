@@ -25,7 +25,7 @@ struct KeptResult {
   bool has_other_programs = false;            // than a replay of the file would run
   std::string remark = {};                    // on its scenario
   std::vector<std::string> restored = {};     // the variables that got their recorded values
-  std::vector<std::string> differences = {};  // sentences, if it passes without a known change
+  std::vector<std::string> differences = {};  // lines on another failure, or on a doubtful pass
 };
 
 // Blocks.

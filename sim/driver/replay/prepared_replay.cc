@@ -44,7 +44,8 @@ void turn_to_present_code(PreparedReplay& ready, const std::string& path,
   const Rebuilt rebuilt = rebuild_test(reproducer, purpose.build_folder);
   if (rebuilt == Rebuilt::kOtherBinary)
     ready.known_changes.emplace_back("the test's binary has changed");
-  ready.has_other_programs = was_packed || rebuilt != Rebuilt::kNothing;
+  const bool is_built = rebuilt == Rebuilt::kSameBinary || rebuilt == Rebuilt::kOtherBinary;
+  ready.has_other_programs = was_packed || is_built;
 
   std::optional<PresentScenario> present;
   if (rebuilt == Rebuilt::kNothing)
@@ -54,6 +55,8 @@ void turn_to_present_code(PreparedReplay& ready, const std::string& path,
                        ? "this older bundle names no scenario file, so the present programs ran in "
                          "the recorded scenario"
                        : remark_on_scenario(reproducer, context);
+    if (rebuilt == Rebuilt::kUnknownCommand)
+      ready.remark = "this older reproducer does not say how to build its test: run Cargo first";
     require_servers(reproducer.scenario);
     ready.present = reproducer.scenario;
     return;

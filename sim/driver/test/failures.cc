@@ -143,8 +143,8 @@ void replay_kept_reproducers(Cycle& cycle, const TestPlan& plan, TestResult& tes
   }
   for (const fs::path& file : files) {
     replay_kept_file(cycle, file.string(), plan, test);
-    if (cycle.context()
-            .interrupted()) {  // Ctrl-C may have struck the programs too, so the replay proves nothing
+    // Ctrl-C may have struck the programs too, so the replay proves nothing.
+    if (cycle.context().interrupted()) {
       test = {.outcome = TestOutcome::kInterrupted,
               .message = "the test was interrupted while it replayed " + file.string()};
     }

@@ -1,4 +1,4 @@
-// A test takes all steps of the cycle (sim/driver/cycle.h), and judges a hunt that has found nothing.
+// A test takes all steps of the cycle (sim/driver/cycle.h), and judges a hunt without findings.
 //
 //   TestResult result = run_test_cycle({.hunt = options, .folder = "kept"}, context);
 //   if (result.outcome != TestOutcome::kPass) show(result.message);

@@ -1,5 +1,5 @@
-// DiskCallers: in a run that has one, the supervisor takes the call stack of each disk operation of a
-// program. A run is the same with it and without.
+// DiskCallers: in a run that has one, the supervisor takes the call stack of each disk operation of
+// a program. A run is the same with it and without.
 //
 //   DiskCallers callers;
 //   own_inputs(scenario).disk_callers = &callers;

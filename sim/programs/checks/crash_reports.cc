@@ -29,6 +29,9 @@ constexpr const char* kCrashSitePatterns[] = {
     // pytest
     (R"(^> +(?P<statement>.*)\n(?:[^>\n].*\n)*?E .*\n(?:.*\n)*?)"
      R"((?P<file>\S+\.py):\d+: (?P<exception>\w+)$)"),
+    // pytest --tb=short
+    (R"(^(?P<file>\S+\.py):\d+: in (?P<function>.*)\n(?P<statement>.*)\n(?:[~^]+\n)?)"
+     R"(E +(?:(?P<exception>[\w.]+)(?::|$))?)"),
     // The innermost frame of Python. A traceback counts only at the end of the output, or in
     // the summary of unittest, because a program may log an exception and go on.
     (R"re(^File "(?P<file>.*)", line \d+(?:, in (?P<function>.*))?\n)re"

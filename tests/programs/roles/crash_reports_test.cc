@@ -33,6 +33,8 @@ std::string identity_in(std::string_view output) {
 
 TEST(CrashReports, LeaveOutFoldersLinesAndValues) {
   EXPECT_EQ(identity_in(kTraceback), "|KeyError|a.py, pay: accounts[name]");
+  EXPECT_EQ(identity_in("a.py:4: in test_a\n  pay(3)\na.py:2: in pay\n  {}[x]\nE   KeyError: 3\n"),
+            "|KeyError|a.py, pay: {}[x]");
   EXPECT_EQ(identity_in(kPytest),
             "tests/test_sum.py::test_sum|AssertionError|test_sum.py: assert total() == 6");
 }

@@ -216,12 +216,18 @@ void record_failing_run(const fs::path& folder, RegressRow& row) {
 }
 
 RegressRow check_file(Cycle& cycle, const fs::path& file, const fs::path& directory,
-                      const KeptOptions& options) {
+                      uint32_t nearby, const std::optional<std::string>& record) {
   const auto began = std::chrono::steady_clock::now();
   const StoredReproducer stored = read_stored(file, cycle.context().protocols);
+  // A recorded failure of a suite's test needs the binary that was built for it.
+  const fs::path binaries = record ? fs::path(*record) / ("binary-" + file.stem().string()) : "";
+  std::error_code ignored;
+  const bool is_new_folder = record && !fs::exists(binaries, ignored);
+  const KeptOptions options{.code = {.build_folder = binaries}, .nearby = nearby};
   RegressRow row{cycle.replay(stored, options), file,
                  file == directory ? file.filename() : file.lexically_relative(directory),
                  stored.reproducer.check};
+  if (is_new_folder && !row.result.failing) fs::remove_all(binaries, ignored);
   row.time =
       std::chrono::round<std::chrono::milliseconds>(std::chrono::steady_clock::now() - began);
   return row;
@@ -339,11 +345,10 @@ int regress(const RegressArguments& arguments, const Context& context) {
   Json rows_json = Json::array();
   size_t failed = 0;
   Cycle cycle(context.driver());
-  const KeptOptions options{.code = {.build_folder = arguments.record.value_or("")},
-                            .nearby = nearby};
   for (const fs::path& file : files) {
     if (interrupted()) break;
-    RegressRow& row = rows.emplace_back(check_file(cycle, file, directory, options));
+    RegressRow& row =
+        rows.emplace_back(check_file(cycle, file, directory, nearby, arguments.record));
     if (arguments.record && row.result.failing) record_failing_run(*arguments.record, row);
     failed += row.result.ok ? 0 : 1;
     rows_json.push_back(row_json(row));

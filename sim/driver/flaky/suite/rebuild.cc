@@ -41,6 +41,12 @@ std::shared_ptr<const explore::TestBuild> build_of_older_reproducer(const run::S
   return build;
 }
 
+bool has_variables_of_cargo(const run::Scenario& data) {
+  return std::ranges::any_of(
+      words_of({.line = data.command(), .directory = ""}),
+      [](const std::string& word) { return word.starts_with("CARGO_MANIFEST_DIR="); });
+}
+
 // The runners work in the working directory of this process.
 class WorkingDirectory {
  public:
@@ -80,7 +86,7 @@ SuiteTest build_again(const explore::TestBuild& build, const run::Scenario& data
                   join_with(build.word(), " "), build.test()));
 }
 
-// The manifest names the old binary, which says nothing about the code any more. Returns its digest.
+// Removes the old binary, which says nothing about the present code. Returns its digest.
 std::string take_binary_from(trace::Manifest& manifest, const std::filesystem::path& binary) {
   for (auto* const lines : {manifest.mutable_project(), manifest.mutable_program()}) {
     const auto line = std::find_if(lines->begin(), lines->end(), [&](const auto& one) {
@@ -112,7 +118,8 @@ Rebuilt rebuild_test(Reproducer& reproducer, const std::filesystem::path& folder
   run::Scenario& data = reproducer.scenario.data;
   std::shared_ptr<const explore::TestBuild>& build = reproducer.origin.build;
   if (build == nullptr) build = build_of_older_reproducer(data);
-  if (build == nullptr) return Rebuilt::kNothing;
+  if (build == nullptr)
+    return has_variables_of_cargo(data) ? Rebuilt::kUnknownCommand : Rebuilt::kNothing;
   if (!folder.empty()) make_record_folder(folder);
   const SuiteTest test =
       build_again(*build, data, folder.empty() ? make_scratch_folder() : absolute(folder));

@@ -15,7 +15,12 @@ std::shared_ptr<const explore::TestBuild> describe_build(const SuiteTest& test,
                                                          const TestRunner& runner,
                                                          const CommandWords& command);
 
-enum class Rebuilt : uint8_t { kNothing, kSameBinary, kOtherBinary };
+enum class Rebuilt : uint8_t {
+  kNothing,         // the reproducer needs no build
+  kUnknownCommand,  // it would, but release 0.5.0 has not stored how
+  kSameBinary,
+  kOtherBinary,
+};
 
 // Blocks. Builds the test of a suite's reproducer, which then runs the new binary. A copy of that
 // goes into `folder`, or without one into a temporary folder. Throws ConfigError if the build
