@@ -105,6 +105,8 @@ CartStaleness staleness_of_carts(const Setup& setup) {
   if (const Component* store = find_component(setup, cart_part(setup).name)) {
     const auto* options = dynamic_cast<const cache::wire::Options*>(store->setup.options);
     if (options != nullptr) staleness.of_cache = 1ms * options->max_staleness_ms();
+    const auto& unmet_timing = store->scenario.protocol->unmet_timing;
+    if (unmet_timing && unmet_timing(store->setup)) staleness.convergence.reset();
   }
   return staleness;
 }

@@ -95,12 +95,22 @@ mover::Rules rules_of_moves(const Setup& setup) {
       find_planted(mutants_of_moves(), setup.mutant).value_or(mover::Mutant::kNone));
 }
 
+// When all groups elect at once, a vote waits for the syncs of the server's other shards, on the
+// candidate and on the voter. The usual election timeout leaves room for a few of them.
+Duration wait_for_other_shards(const Setup& setup) {
+  constexpr int64_t kFewShards = 4;
+  const int64_t per_server = int64_t{options_of(setup).shards()} * options_of(setup).replicas() /
+                             std::ssize(setup.servers);
+  return 2 * std::max<int64_t>(per_server - kFewShards, 0) * replicated::excess_sync_time(setup);
+}
+
 std::unique_ptr<Process> make_process(Env& env, const Setup& setup) {
   const Rules rules(find_planted(mutants(), setup.mutant).value_or(Mutant::kNone));
   const Placement placement = placement_of(setup);
   const std::vector<Change> changes = changes_of(setup);
   auto coordinator = mover::coordinator_options<wire::Options>(
       setup, mover::move_options(options_of(setup), rules_of_moves(setup)));
+  coordinator.group.config.election_timeout += wait_for_other_shards(setup);
   coordinator.ring = first_ring(setup);
   coordinator.changes = changes.size();
   coordinator.plan = [changes, rules](Env& leader, const mover::Config& config) {

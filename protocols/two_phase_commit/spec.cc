@@ -22,6 +22,7 @@
 #include "sim/run/options.h"
 #include "sim/run/progress/timing.h"
 #include "sim/run/recovery_check.h"
+#include "sim/run/scenario.pb.h"
 #include "sim/run/standard_checks.h"
 
 namespace seedbed::two_phase_commit {
@@ -76,6 +77,11 @@ std::optional<Objection> objection_to(const Setup& setup) {
                                setup.servers.size(), last_coordinating(setup))};
 }
 
+bool has_faults(const Setup& setup) {
+  const run::Scenario* data = setup.scenario;
+  return data != nullptr && (data->faults().dose_size() > 0 || data->swarm() || data->swarm_all());
+}
+
 // The coordinator works on one participant after the other. In a group, each sync of the journal
 // takes a round trip as well.
 std::optional<Objection> unmet_timing(const Setup& setup) {
@@ -88,11 +94,13 @@ std::optional<Objection> unmet_timing(const Setup& setup) {
                        .round_trips = roles.are_groups() ? calls + syncs : calls,
                        .syncs = syncs};
   };
-  std::vector<TimeoutNeed> needs{
-      need("vote_wait_ms", options.vote_wait_ms(), 2, 2),
-      need("lock_wait_ms", options.lock_wait_ms(), 1, 0),
-      need("idle_ms", options.idle_ms(), 2 * participants, 0),
-      need("request_timeout_ms", options.request_timeout_ms(), 2 * (participants + 2), 4)};
+  TimeoutNeed request =
+      need("request_timeout_ms", options.request_timeout_ms(), 2 * (participants + 2), 4);
+  // A coordinator that has restarted never answers for the transactions that it had begun.
+  if (has_faults(setup)) request.expiries = 1;
+  std::vector<TimeoutNeed> needs{need("vote_wait_ms", options.vote_wait_ms(), 2, 2),
+                                 need("lock_wait_ms", options.lock_wait_ms(), 1, 0),
+                                 need("idle_ms", options.idle_ms(), 2 * participants, 0), request};
   if (roles.are_groups()) needs.push_back(election_timeout(options.election_timeout_ms()));
   return first_unfit_timeout(setup, needs);
 }

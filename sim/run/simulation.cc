@@ -48,11 +48,6 @@ Duration us(int64_t count) { return std::chrono::microseconds(count); }
 
 Ratio percent(int64_t parts) { return {static_cast<uint64_t>(parts), 100}; }
 
-// From the origin until the time limit, unless progress extends that.
-Duration longest_run(const run::Scenario& data) {
-  return faults_end(data) + finish_bound(data) + settle_time(data) + 1s;
-}
-
 // `phase` may be null.
 Duration origin_of(const std::shared_ptr<SetupPhase>& phase) {
   return phase == nullptr ? Duration::zero() : phase->origin();

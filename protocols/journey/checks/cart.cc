@@ -212,7 +212,8 @@ class CartComplete final : public CustomerCheck {
   // False if some server must have been in both quorums, and has kept the cart in between.
   bool quorums_may_miss(const CustomerLedger& customer, const Access& write,
                         const Access& read) const {
-    if (read.invoked.time - staleness_.convergence >= ledger().healed()) return false;
+    if (staleness_.convergence && read.invoked.time - *staleness_.convergence >= ledger().healed())
+      return false;
     if (!staleness_.sees_replicas || write.used_fallback || read.used_fallback) return true;
     std::set<NodeId> replicas = write.replicas;
     replicas.insert(read.replicas.begin(), read.replicas.end());

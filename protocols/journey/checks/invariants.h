@@ -3,6 +3,7 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -51,7 +52,9 @@ class CustomerCheck : public Checker, public UsedComponentObserver {
 
 // When the cart's store may return a stale cart.
 struct CartStaleness {
-  Duration convergence{};      // the time after the faults from which the database may not
+  // The time after the faults from which the database may not. There is none if its timeouts expire
+  // without faults, because it then never stops using fallbacks.
+  std::optional<Duration> convergence;
   Duration of_cache{};         // how long a cache may return a replaced cart
   bool sees_replicas = false;  // the ledger gets the database's messages
 };

@@ -14,11 +14,8 @@
 namespace seedbed::ranges {
 
 Duration wait_for_shared_disk(const Setup& setup) {
-  constexpr Duration kFastSync = 20ms;
   constexpr int kQueuedSyncs = 8;
-  if (setup.scenario == nullptr) return {};
-  const Duration sync = 1us * setup.scenario->disk().sync_mean_us().max();
-  return kQueuedSyncs * (std::max(sync, kFastSync) - kFastSync);
+  return kQueuedSyncs * replicated::excess_sync_time(setup);
 }
 
 Duration attempt_timeout(const Setup& setup) {

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <map>
 #include <memory>
 #include <string>
@@ -15,6 +16,7 @@
 #include "sim/check/payload.h"
 #include "sim/core/join.h"
 #include "sim/run/progress/timing.h"
+#include "sim/run/scenario.pb.h"
 
 namespace seedbed::replicated {
 namespace {
@@ -91,6 +93,13 @@ class SameFingerprints final : public Checker {
 
 Duration election_timeout_for(const Setup& setup) {
   return kElectionTimeout + 3 * excess_delay(setup);
+}
+
+Duration excess_sync_time(const Setup& setup) {
+  constexpr Duration kFastSync = 20ms;
+  if (setup.scenario == nullptr) return {};
+  const Duration sync = 1us * setup.scenario->disk().sync_mean_us().max();
+  return std::max(sync, kFastSync) - kFastSync;
 }
 
 const std::vector<CheckSpec>& state_machine_checks() {

@@ -12,6 +12,9 @@ inline constexpr Duration kElectionTimeout = 150ms;
 // That timeout as an operator would raise it for the scenario's network and disks.
 Duration election_timeout_for(const Setup& setup);
 
+// How much longer a sync takes than on a fast disk. Groups that share a disk wait for each other's.
+Duration excess_sync_time(const Setup& setup);
+
 // Raft's checks, and Coherent: members that have applied the same commands have the same state,
 // also after a snapshot. The group must have kElectionTimeout, or a longer one.
 const std::vector<CheckSpec>& state_machine_checks();

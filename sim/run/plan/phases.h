@@ -43,5 +43,9 @@ inline Duration settle_time(const run::Scenario& data) {
   if (data.limits().has_settle_ms()) return std::chrono::milliseconds(data.limits().settle_ms());
   return std::chrono::milliseconds(VALUE_OR_DEFAULT(data.limits(), min_settle_ms));
 }
+// The time limit with which a run begins.
+inline Duration longest_run(const run::Scenario& data) {
+  return faults_end(data) + finish_bound(data) + settle_time(data) + std::chrono::seconds(1);
+}
 
 }  // namespace seedbed

@@ -139,7 +139,9 @@ std::string WorkProgress::bound_on_clients(const RunResult& result) const {
                        progress_bound(data_) / 1ms);
   }
   const Duration silence = result.end - *last_answer_;
-  if (silence >= progress_bound(data_)) {
+  // A run ends with its last event, which may come shortly before the extended deadline.
+  const bool was_extended = extends_clients_deadline_ && result.end > kStart + longest_run(data_);
+  if (silence >= progress_bound(data_) || was_extended) {
     return fmt::format("no operation was answered in the last {} ms (limits.progress_ms = {})",
                        silence / 1ms, progress_bound(data_) / 1ms);
   }

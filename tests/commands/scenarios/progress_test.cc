@@ -229,6 +229,34 @@ TEST_F(Progress, GroupsWithoutAnOptionForItElectLeadersAcrossAnOcean) {
                                         "options.max_pause_ms=15000", "workload.operations=40"}));
 }
 
+TEST_F(Progress, ManyShardsElectLeadersOnOneSlowDisk) {
+  expect_pass(shipped("tradeoffs/shards", {"disk.sync_mean_us=68000", "workload.operations=40"}));
+}
+
+TEST_F(Progress, AThrottledCopyIsNotStuck) {
+  const Scenario scenario = shipped(
+      "migration/crashes", {"disk.sync_mean_us=2024", "clients=5", "options.throttle_ms=4828"});
+  EXPECT_NE(run(scenario, 838538627).verdict, Verdict::kLiveness);
+}
+
+TEST_F(Progress, ACartStaysStaleWhileTimeoutsSendReadsToFallbacks) {
+  const Scenario scenario =
+      shipped("journey/partitions", {"network.latency_min_us=3230", "network.latency_mean_us=16148",
+                                     "network.latency_max_us=1614760"});
+  EXPECT_EQ(run(scenario, 366261632).verdict, Verdict::kExpectedWeakness);
+}
+
+TEST_F(Progress, AClientThatOutwaitsTheBoundIsExcusedOnlyWithFaults) {
+  const RunResult result =
+      run(shipped("two_phase_commit/comebacks", {"clients=12", "options.request_timeout_ms=26488"}),
+          409954959);
+  EXPECT_TRUE(says(result, "options.request_timeout_ms is 26488, but must be below 10000"));
+  EXPECT_EQ(run(shipped("two_phase_commit/no_timeouts",
+                        {"workload.operations=100000", "limits.finish_ms=100"}))
+                .verdict,
+            Verdict::kLiveness);
+}
+
 TEST_F(Progress, DriftingClocksKeepTheDeadlinesFromWhichTheirBoundFollows) {
   Scenario scenario = parse(
       "protocol: 'cockroach' clients: 1 network { latency_mean_us: 15000 } "

@@ -51,19 +51,27 @@ class Completes final : public LedgerCheck {
   void on_write(const TraceEvent&, StoreId, const Execution&) override { is_undisturbed_ = false; }
 
  private:
+  // How long the options tell the coordinator to wait before its next step.
+  Duration planned_pause() const {
+    const Config& config = ledger().config();
+    if (config.routing().next.empty()) return schedule_.interval;
+    const auto& options = ledger().watched().options;
+    if (config.move().phase == Phase::kCopy) return options.throttle;
+    return config.move().phase == Phase::kVerify ? options.soak : Duration::zero();
+  }
+
   void judge_end(const TraceEvent& end) {
     evaluated();
     const Config& config = ledger().config();
     if (!healed_ || config.changes() == schedule_.changes) return;
     const Duration stalled = end.time - std::max(*healed_, progressed_);
-    const Duration wait = config.routing().next.empty()           ? schedule_.interval
-                          : config.move().phase == Phase::kVerify ? ledger().watched().options.soak
-                                                                  : Duration::zero();
-    if (stalled <= wait + kLongestStep + ledger().watched().extra_time) return;
+    const Duration allowed = planned_pause() + kLongestStep + ledger().watched().extra_time;
+    if (stalled <= allowed) return;
     fail(end, fmt::format(
-                  "change {} of {} has made no progress for {} ms after healing, in the phase {}",
+                  "change {} of {} has made no progress for {} ms after healing, in the phase {}, "
+                  "where a step may take {} ms",
                   config.changes() + 1, schedule_.changes, stalled / 1ms,
-                  to_string(config.move().phase)));
+                  to_string(config.move().phase), allowed / 1ms));
   }
 
   void fail(const TraceEvent& event, std::string message) {

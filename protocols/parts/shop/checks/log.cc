@@ -269,7 +269,8 @@ class AllEnd final : public Checker, public WorkMeter {
                fmt::format("{} has not ended, long after all faults", to_string(id)),
                story_of(*disks_, course, id, disks_->log().size()), end_.event,
                {.actual = fmt::format("{} is still open: {}", to_string(id), what_is_open(course)),
-                .expected = "completed or compensated, some time after the faults",
+                .expected = fmt::format("completed or compensated within {} ms after the faults",
+                                        bound_ / 1ms),
                 .keys = {to_string(id)}});
       return;
     }
