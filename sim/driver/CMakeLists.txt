@@ -1,6 +1,6 @@
 # A lean program leaves out the second library (see tools/cli/common/partial_program.h).
 file(GLOB optional CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR}
-  bundle/*.cc flaky/*.cc flaky/suite/*.cc)
+  bundle/*.cc files/bundles.cc files/write_back.cc flaky/*.cc flaky/suite/*.cc)
 seedbed_library(driver DEPENDS
   seedbed::core seedbed::child seedbed::formats seedbed::run seedbed::explore seedbed::report
   COLD EXCEPT ${optional})

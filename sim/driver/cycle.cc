@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "sim/core/check.h"
-#include "sim/explore/replay/byte_comparison.h"
-#include "sim/explore/replay/limit_endings.h"
+#include "sim/explore/reproducer/replay/byte_comparison.h"
+#include "sim/explore/reproducer/replay/limit_endings.h"
 #include "sim/explore/twice.h"
 #include "sim/run/gaps/futile_faults.h"
 #include "sim/run/plan/subject.h"

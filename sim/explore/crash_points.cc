@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "sim/core/arena/arena.h"
-#include "sim/explore/replay/failure_identity.h"
+#include "sim/explore/reproducer/replay/failure_identity.h"
 #include "sim/run/plan/subject.h"
 #include "sim/run/roles/scenario_inputs.h"
 #include "sim/run/roles/setup_phase.h"

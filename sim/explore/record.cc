@@ -1,7 +1,7 @@
 #include "sim/explore/record.h"
 
-#include "sim/explore/replay/byte_comparison.h"
-#include "sim/explore/replay/manifest.h"
+#include "sim/explore/reproducer/replay/byte_comparison.h"
+#include "sim/explore/reproducer/replay/manifest.h"
 #include "sim/run/plan/clients_only.h"
 #include "sim/run/plan/subject.h"
 #include "sim/run/recheck.h"

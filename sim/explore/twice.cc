@@ -6,8 +6,8 @@
 #include "sim/core/hash.h"
 #include "sim/core/random.h"
 #include "sim/explore/record.h"
-#include "sim/explore/replay/byte_comparison.h"
-#include "sim/explore/replay/limit_endings.h"
+#include "sim/explore/reproducer/replay/byte_comparison.h"
+#include "sim/explore/reproducer/replay/limit_endings.h"
 #include "sim/guest/run_state.h"
 #include "sim/trace/diff.h"
 

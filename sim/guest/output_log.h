@@ -1,5 +1,5 @@
 // OutputLog: the bytes that the programs of one run sent, wrote to files and printed. It is no part
-// of the run, and serves to compare two runs (sim/explore/replay/byte_comparison.h).
+// of the run, and serves to compare two runs (sim/explore/reproducer/replay/byte_comparison.h).
 //
 //   log.add({.kind = OutputLog::kPrinted, .node = "n1", .target = "stderr", .hash = hash}, bytes);
 #pragma once

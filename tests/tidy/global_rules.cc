@@ -50,9 +50,11 @@ constexpr AllowedGlobal kAllowedGlobals[] = {
 // The name of the variable that `line` defines, if it outlives a call and is mutable.
 std::string global_in(std::string_view line, bool is_header) {
   static const Regex kDefinition(
-      R"(^( *(?:static|thread_local) |(?=\w))([\w:<>,*& ]+[ *&])(\w+)(\[\w*\])?( =|\{|;|\(.*\);$))");
+      R"(^( *(?:static|thread_local) |(?=\w))([\w:<>,*& ]+[ *&])(\w+)(\[\w*\])?)"
+      R"(( =|\{|;|\(.*\);$))");
   static const Regex kOther(
-      R"(^(inline |constinit )*(constexpr|using|class|struct|enum|union|namespace|extern|template|const [^*]*$|const .*\* const )\b.*)");
+      R"(^(inline |constinit )*(constexpr|using|class|struct|enum|union|namespace|extern)"
+      R"(|template|const [^*]*$|const .*\* const )\b.*)");
   RegexMatch match;
   if (!kDefinition.search(line, &match) || kOther.matches(match[2] + match[3])) return "";
   const bool is_function = match[5].starts_with('(') && (is_header || match[1].empty());

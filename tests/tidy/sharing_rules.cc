@@ -16,7 +16,7 @@ namespace {
 constexpr auto kOfOneNode = std::to_array<std::string_view>(
     {"clock.h", "connection.h", "connection.pb.h", "socket_owner.h", "disk.h", "env.h", "message.h",
      "migration_report.pb.h", "outside_client.h", "process.h", "state_fields.h", "wall_time.h",
-     "display/shown_state.h"});
+     "shown_state.h"});
 
 bool runs_on_nodes(std::string_view path) {
   const ProtocolPart* part = protocol_part(path);

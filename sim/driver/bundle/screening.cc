@@ -12,8 +12,8 @@
 #include "sim/core/join.h"
 #include "sim/core/strings.h"
 #include "sim/driver/files/shell_words.h"
-#include "sim/explore/replay/manifest.h"
-#include "sim/explore/replay/variables.h"
+#include "sim/explore/reproducer/replay/manifest.h"
+#include "sim/explore/reproducer/replay/variables.h"
 
 namespace seedbed {
 namespace {

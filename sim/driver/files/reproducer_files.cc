@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "sim/core/check.h"
-#include "sim/driver/bundle/bundles.h"
+#include "sim/driver/files/bundles.h"
 #include "sim/driver/files/output_file.h"
 #include "sim/driver/load/scenario_files.h"
 #include "sim/image/bundle_mark.h"

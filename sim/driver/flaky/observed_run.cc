@@ -8,7 +8,7 @@
 #include "sim/core/guard.h"
 #include "sim/core/stall_event.h"
 #include "sim/driver/files/output_file.h"
-#include "sim/driver/flaky/write_back.h"
+#include "sim/driver/files/write_back.h"
 #include "sim/guest/strace/strace.h"
 #include "sim/run/roles/exec_names.h"
 #include "sim/run/roles/scenario_inputs.h"

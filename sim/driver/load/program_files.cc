@@ -20,7 +20,7 @@
 #include "sim/driver/load/named_programs.h"
 #include "sim/explore/child.h"
 #include "sim/explore/last_words.h"
-#include "sim/explore/replay/limit_endings.h"
+#include "sim/explore/reproducer/replay/limit_endings.h"
 #include "sim/guest/environment.h"
 #include "sim/guest/file_tree.h"
 #include "sim/guest/guest.h"

@@ -1,8 +1,8 @@
 #include "sim/driver/replay/kept_result.h"
 
 #include "sim/core/check.h"
-#include "sim/explore/replay/differences.h"
-#include "sim/explore/replay/failure_identity.h"
+#include "sim/explore/reproducer/replay/differences.h"
+#include "sim/explore/reproducer/replay/failure_identity.h"
 #include "sim/run/plan/subject.h"
 
 namespace seedbed {

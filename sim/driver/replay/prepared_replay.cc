@@ -5,13 +5,13 @@
 #include "sim/child/secrets/secrets.h"
 #include "sim/core/check.h"
 #include "sim/core/join.h"
-#include "sim/driver/bundle/bundles.h"
+#include "sim/driver/files/bundles.h"
 #include "sim/driver/flaky/suite/rebuild.h"
 #include "sim/driver/load/named_programs.h"
 #include "sim/driver/replay/present_scenario.h"
-#include "sim/explore/replay/program_paths.h"
-#include "sim/explore/replay/recorded_rules.h"
-#include "sim/explore/replay/variables.h"
+#include "sim/explore/reproducer/replay/program_paths.h"
+#include "sim/explore/reproducer/replay/recorded_rules.h"
+#include "sim/explore/reproducer/replay/variables.h"
 #include "sim/run/plan/subject.h"
 
 namespace seedbed {

@@ -7,7 +7,7 @@
 
 #include "sim/child/secrets/secrets.h"
 #include "sim/core/check.h"
-#include "sim/explore/replay/manifest.h"
+#include "sim/explore/reproducer/replay/manifest.h"
 #include "sim/run/roles/program_roles.h"
 
 namespace seedbed {

@@ -2,12 +2,12 @@
 
 #include <fmt/format.h>
 
-#include "sim/driver/bundle/bundles.h"
+#include "sim/driver/files/bundles.h"
 #include "sim/driver/outcome.h"
-#include "sim/explore/replay/failure_identity.h"
-#include "sim/explore/replay/limit_endings.h"
-#include "sim/explore/replay/program_regression.h"
 #include "sim/explore/reproducer/regress.h"
+#include "sim/explore/reproducer/replay/failure_identity.h"
+#include "sim/explore/reproducer/replay/limit_endings.h"
+#include "sim/explore/reproducer/replay/program_regression.h"
 #include "sim/report/text.h"
 
 namespace seedbed {

@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "sim/driver/driver_context.h"
-#include "sim/explore/replay/byte_comparison.h"
-#include "sim/explore/replay/differences.h"
+#include "sim/explore/reproducer/replay/byte_comparison.h"
+#include "sim/explore/reproducer/replay/differences.h"
 #include "sim/explore/reproducer/reproducer.h"
 
 namespace seedbed {

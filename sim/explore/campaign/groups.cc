@@ -8,7 +8,7 @@
 
 #include "sim/core/strings.h"
 #include "sim/explore/campaign/campaign.h"
-#include "sim/explore/replay/failure_identity.h"
+#include "sim/explore/reproducer/replay/failure_identity.h"
 
 namespace seedbed {
 namespace {

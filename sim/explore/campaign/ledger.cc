@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "sim/explore/campaign/worker.h"
-#include "sim/explore/replay/failure_identity.h"
+#include "sim/explore/reproducer/replay/failure_identity.h"
 
 namespace seedbed {
 

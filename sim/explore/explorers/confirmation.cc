@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "sim/explore/expectation.h"
-#include "sim/explore/replay/byte_comparison.h"
-#include "sim/explore/replay/limit_endings.h"
+#include "sim/explore/reproducer/replay/byte_comparison.h"
+#include "sim/explore/reproducer/replay/limit_endings.h"
 #include "sim/run/draw.h"
 #include "sim/run/plan/phases.h"
 #include "sim/run/plan/subject.h"

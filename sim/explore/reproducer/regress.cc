@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "sim/explore/replay/program_regression.h"
+#include "sim/explore/reproducer/replay/program_regression.h"
 #include "sim/run/plan/subject.h"
 
 namespace seedbed {

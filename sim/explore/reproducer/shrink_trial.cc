@@ -6,7 +6,7 @@
 
 #include "sim/core/arena/arena.h"
 #include "sim/core/hash.h"
-#include "sim/explore/replay/failure_identity.h"
+#include "sim/explore/reproducer/replay/failure_identity.h"
 #include "sim/explore/stored_diagnosis.h"
 #include "sim/run/branch/variant_runner.h"
 #include "sim/run/plan/subject.h"

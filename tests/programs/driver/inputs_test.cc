@@ -10,7 +10,7 @@
 #include "sim/driver/flaky/search.h"
 #include "sim/driver/test/test_plan.h"
 #include "sim/explore/child.h"
-#include "sim/explore/replay/byte_comparison.h"
+#include "sim/explore/reproducer/replay/byte_comparison.h"
 #include "sim/guest/guest.h"
 #include "tests/shell/shell.h"
 

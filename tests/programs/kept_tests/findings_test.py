@@ -23,7 +23,8 @@ WORDING = (
     "sim/child/usage_clock.cc sim/guest/deadlock.h sim/guest/resource_limits.cc "
     "sim/programs/checks/assertions.cc sim/programs/checks/program_runs.cc "
     "sim/programs/checks/users_checks.cc sim/programs/disk/loss_log.cc sim/programs/node/*.cc "
-    "sim/run/gaps/gaps.cc sim/run/verdict.cc sim/explore/campaign/missing.cc sim/driver/test/failures.cc"
+    "sim/run/gaps/gaps.cc sim/run/verdict.cc sim/explore/campaign/missing.cc "
+    "sim/driver/test/failures.cc"
 )
 # A report quotes five lines of 240 bytes.
 QUOTED_LINES, LINE_BYTES = 5, 230

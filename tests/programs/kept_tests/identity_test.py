@@ -3,6 +3,7 @@
 import json
 import shutil
 import subprocess
+import unittest
 
 from project import HUNT, PYTHON, ROOT, ProjectTest
 
@@ -122,3 +123,7 @@ class Bundles(Case):
             largest.chmod(0o700)
             largest.write_bytes(b"")
             self.assertIn("the same run", replay(1))
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -199,3 +199,7 @@ class Suites(Case):
         self.assertEqual(self.judged(0)["what"], "stays fixed")
         self.edit("coin/coin_test.go", "TestCoin", "TestDie")
         self.assertIn("no longer has the test TestCoin", self.judged(4)["what"])
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -178,7 +178,7 @@ class NoPass(ProjectTest):
 
     def test_another_broken_check_fails_and_is_not_called_back(self):
         self.edit("bank.py", "operation.ok(", "node.always(False, 'new')\n    operation.ok(")
-        self.assertRegex(self.regress(1)["what"], "^fails: violation new")
+        self.assertRegex(self.regress(1)["what"], "^fails in another way: violation new")
 
     def test_a_client_that_does_nothing_is_inconclusive(self):
         self.edit("bank.py", "async def pay(turn):", "async def pay(turn):\n    return")

@@ -127,7 +127,8 @@ for kind in """echo generate broadcast add remove read write cas txn send poll c
     scenario(row["workload"]);
     const Ran ran = run("--json --set workload.operations=400 --set workload.final_operations=50");
     EXPECT_EQ(ran.code, 1) << row << ran.err;
-    EXPECT_FALSE(has(ran.out, "exception")) << row;
+    for (const auto& value : ran.json().flatten())
+      EXPECT_FALSE(has(value.dump(), "exception")) << row;
   }
 }
 

@@ -5,7 +5,7 @@
 #include "sim/child/host/host_view.h"
 #include "sim/child/secrets/secrets.h"
 #include "sim/core/join.h"
-#include "sim/explore/replay/manifest.h"
+#include "sim/explore/reproducer/replay/manifest.h"
 #include "sim/run/plan/subject.h"
 
 namespace seedbed {

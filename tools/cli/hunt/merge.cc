@@ -15,7 +15,7 @@
 #include "sim/driver/files/output_file.h"
 #include "sim/explore/campaign/ledger.h"
 #include "sim/explore/controls/calm_run.h"
-#include "sim/explore/replay/recorded_rules.h"
+#include "sim/explore/reproducer/replay/recorded_rules.h"
 #include "sim/report/text.h"
 #include "sim/run/gaps/gaps.h"
 #include "sim/run/plan/clients_only.h"

@@ -1,7 +1,7 @@
 // Stand-ins for seedbed::cli_optional and seedbed::driver_optional.
 #include <utility>
 
-#include "sim/driver/bundle/bundles.h"
+#include "sim/driver/files/bundles.h"
 #include "sim/driver/flaky/suite/rebuild.h"
 #include "tools/cli/bundle/verb.h"
 #include "tools/cli/check/history.h"

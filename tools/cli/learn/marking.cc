@@ -11,7 +11,7 @@
 #include "sim/core/hash.h"
 #include "sim/driver/load/program_files.h"
 #include "sim/explore/last_words.h"
-#include "sim/explore/replay/limit_endings.h"
+#include "sim/explore/reproducer/replay/limit_endings.h"
 #include "sim/explore/twice.h"
 #include "sim/guest/run_state.h"
 #include "sim/report/text.h"

@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "sim/explore/replay/byte_comparison.h"
+#include "sim/explore/reproducer/replay/byte_comparison.h"
 #include "tools/cli/common/json.h"
 
 namespace seedbed {

@@ -9,7 +9,7 @@
 #include "sim/driver/files/output_file.h"
 #include "sim/explore/expectation.h"
 #include "sim/explore/record.h"
-#include "sim/explore/replay/byte_comparison.h"
+#include "sim/explore/reproducer/replay/byte_comparison.h"
 #include "sim/explore/reproducer/small_run.h"
 #include "sim/report/event_log.h"
 #include "sim/report/waits.h"

@@ -30,6 +30,7 @@ def main(script: str, part: str, *all_parts: str) -> None:
     sys.argv, sys.path[0] = [script, suite], str(Path(script).parent)
     vars(unittest.defaultTestLoader)["getTestCaseNames"] = cases_of_part  # unittest.main() asks it
     runpy.run_path(script, run_name="__main__")
+    sys.exit(f"{script} ran no test: it must end with unittest.main()")
 
 
 if __name__ == "__main__":

@@ -13,7 +13,7 @@
 #include "sim/core/strings.h"
 #include "sim/driver/files/output_file.h"
 #include "sim/driver/files/shell_words.h"
-#include "sim/driver/flaky/write_back.h"
+#include "sim/driver/files/write_back.h"
 #include "sim/driver/load/scenario_files.h"
 #include "sim/guest/code/elf_file.h"
 #include "sim/run/text/text_blocks.h"

@@ -11,11 +11,11 @@
 #include "sim/core/join.h"
 #include "sim/driver/files/reproducer_files.h"
 #include "sim/driver/files/shell_words.h"
+#include "sim/driver/files/write_back.h"
 #include "sim/driver/flaky/go_test_binary.h"
 #include "sim/driver/flaky/suite/native_commands.h"
-#include "sim/driver/flaky/write_back.h"
-#include "sim/explore/replay/manifest.h"
 #include "sim/explore/reproducer.pb.h"
+#include "sim/explore/reproducer/replay/manifest.h"
 
 namespace seedbed {
 namespace {

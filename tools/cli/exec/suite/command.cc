@@ -12,8 +12,8 @@
 
 #include "sim/core/check.h"
 #include "sim/driver/cycle.h"
+#include "sim/driver/files/write_back.h"
 #include "sim/driver/flaky/suite/suite_hunt.h"
-#include "sim/driver/flaky/write_back.h"
 #include "tools/cli/common/interrupt.h"
 #include "tools/cli/exec/scenario.h"
 #include "tools/cli/exec/suite/report.h"

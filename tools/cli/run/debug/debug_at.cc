@@ -20,7 +20,7 @@
 
 #include "sim/child/node_programs.h"
 #include "sim/core/arena/arena.h"
-#include "sim/driver/bundle/bundles.h"
+#include "sim/driver/files/bundles.h"
 #include "sim/guest/code/debug_information.h"
 #include "sim/guest/guest.h"
 #include "sim/report/event_words.h"

@@ -1,4 +1,4 @@
-#include "sim/explore/replay/failure_identity.h"
+#include "sim/explore/reproducer/replay/failure_identity.h"
 
 #include <vector>
 

@@ -1,4 +1,4 @@
-#include "sim/explore/replay/recorded_rules.h"
+#include "sim/explore/reproducer/replay/recorded_rules.h"
 
 #include <memory>
 

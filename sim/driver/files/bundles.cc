@@ -1,11 +1,11 @@
-#include "sim/driver/bundle/bundles.h"
+#include "sim/driver/files/bundles.h"
 
 #include <fmt/format.h>
 
 #include "sim/child/host/project.h"
 #include "sim/core/join.h"
-#include "sim/driver/flaky/write_back.h"
-#include "sim/explore/replay/manifest.h"
+#include "sim/driver/files/write_back.h"
+#include "sim/explore/reproducer/replay/manifest.h"
 #include "sim/guest/file_tree.h"
 #include "sim/image/bundle.h"
 #include "sim/run/roles/scenario_inputs.h"

@@ -1,4 +1,4 @@
-#include "sim/explore/replay/variables.h"
+#include "sim/explore/reproducer/replay/variables.h"
 
 #include <fmt/format.h>
 
@@ -11,7 +11,7 @@
 #include "sim/child/secrets/secrets.h"
 #include "sim/core/hash.h"
 #include "sim/core/strings.h"
-#include "sim/explore/replay/manifest.h"
+#include "sim/explore/reproducer/replay/manifest.h"
 #include "sim/run/roles/scenario_inputs.h"
 
 namespace seedbed {

@@ -1,4 +1,4 @@
-#include "sim/explore/replay/program_regression.h"
+#include "sim/explore/reproducer/replay/program_regression.h"
 
 #include <fmt/format.h>
 
@@ -9,11 +9,11 @@
 
 #include "sim/child/secrets/secrets.h"
 #include "sim/explore/expectation.h"
-#include "sim/explore/replay/byte_comparison.h"
-#include "sim/explore/replay/failure_identity.h"
-#include "sim/explore/replay/limit_endings.h"
-#include "sim/explore/replay/moved_stalls.h"
-#include "sim/explore/replay/nearby_schedules.h"
+#include "sim/explore/reproducer/replay/byte_comparison.h"
+#include "sim/explore/reproducer/replay/failure_identity.h"
+#include "sim/explore/reproducer/replay/limit_endings.h"
+#include "sim/explore/reproducer/replay/moved_stalls.h"
+#include "sim/explore/reproducer/replay/nearby_schedules.h"
 #include "sim/run/gaps/gaps.h"
 #include "sim/run/roles/program_roles.h"
 

@@ -1,4 +1,4 @@
-#include "sim/explore/replay/byte_comparison.h"
+#include "sim/explore/reproducer/replay/byte_comparison.h"
 
 #include <fmt/format.h>
 
@@ -8,9 +8,9 @@
 
 #include "sim/core/hash.h"
 #include "sim/core/join.h"
-#include "sim/explore/replay/limit_endings.h"
-#include "sim/explore/replay/manifest.h"
-#include "sim/explore/replay/moved_stalls.h"
+#include "sim/explore/reproducer/replay/limit_endings.h"
+#include "sim/explore/reproducer/replay/manifest.h"
+#include "sim/explore/reproducer/replay/moved_stalls.h"
 #include "sim/run/plan/subject.h"
 
 namespace seedbed {

@@ -1,4 +1,4 @@
-#include "sim/explore/replay/differences.h"
+#include "sim/explore/reproducer/replay/differences.h"
 
 #include <fmt/format.h>
 
@@ -9,8 +9,8 @@
 #include "sim/child/host/host_view.h"
 #include "sim/child/host/project.h"
 #include "sim/core/join.h"
-#include "sim/explore/replay/manifest.h"
-#include "sim/explore/replay/variables.h"
+#include "sim/explore/reproducer/replay/manifest.h"
+#include "sim/explore/reproducer/replay/variables.h"
 #include "sim/guest/run_inputs.h"
 
 namespace seedbed {

@@ -1,4 +1,4 @@
-#include "sim/explore/replay/moved_stalls.h"
+#include "sim/explore/reproducer/replay/moved_stalls.h"
 
 #include <fmt/format.h>
 
@@ -7,7 +7,7 @@
 #include <map>
 
 #include "sim/child/host/host_view.h"
-#include "sim/explore/replay/manifest.h"
+#include "sim/explore/reproducer/replay/manifest.h"
 #include "sim/guest/run_inputs.h"
 
 namespace seedbed {

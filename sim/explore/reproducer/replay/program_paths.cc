@@ -1,4 +1,4 @@
-#include "sim/explore/replay/program_paths.h"
+#include "sim/explore/reproducer/replay/program_paths.h"
 
 #include <algorithm>
 #include <filesystem>

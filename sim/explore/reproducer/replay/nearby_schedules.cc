@@ -1,4 +1,4 @@
-#include "sim/explore/replay/nearby_schedules.h"
+#include "sim/explore/reproducer/replay/nearby_schedules.h"
 
 #include <algorithm>
 #include <array>
@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "sim/core/hash.h"
-#include "sim/explore/replay/program_paths.h"
+#include "sim/explore/reproducer/replay/program_paths.h"
 #include "sim/run/branch/steering.h"
 #include "sim/run/defaults.h"
 #include "sim/run/plan/clients_only.h"

@@ -1,4 +1,4 @@
-#include "sim/explore/replay/manifest.h"
+#include "sim/explore/reproducer/replay/manifest.h"
 
 #include <fmt/format.h>
 #include <google/protobuf/reflection.h>
@@ -14,7 +14,7 @@
 #include "sim/child/test_template.h"
 #include "sim/core/hash.h"
 #include "sim/core/strings.h"
-#include "sim/explore/replay/variables.h"
+#include "sim/explore/reproducer/replay/variables.h"
 #include "sim/guest/run_inputs.h"
 #include "sim/guest/run_state.h"
 #include "sim/run/roles/composer_role.h"

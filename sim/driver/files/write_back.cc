@@ -1,4 +1,4 @@
-#include "sim/driver/flaky/write_back.h"
+#include "sim/driver/files/write_back.h"
 
 #include <cstdlib>
 #include <system_error>
