@@ -102,7 +102,11 @@ void expect_seen_by_clients_alike(const Reproducer& reproducer) {
                                    [&](const CheckResult& one) { return one.name == check.name; });
     ASSERT_NE(same, all.checks.end()) << check.name;
     EXPECT_EQ(to_string(check.status), to_string(same->status)) << check.name;
-    EXPECT_EQ(check.message, same->message);
+    // The check that decides the verdict also names the bound that ended the run.
+    const bool decides_only_here =
+        check.name == some.reason_check && check.name != all.reason_check;
+    EXPECT_EQ(decides_only_here ? check.message.substr(0, same->message.size()) : check.message,
+              same->message);
   }
 }
 

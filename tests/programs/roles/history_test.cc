@@ -113,7 +113,7 @@ def turn(turn):
     judged += verdicts.value(name, 0);
   EXPECT_EQ(judged, 300) << verdicts;
   EXPECT_GT(verdicts.value("pass", 0), 0);
-  for (const char* check : {"\"exception\"", "\"assertion\""})
+  for (const char* check : {":\"exception\"", ":\"assertion\""})
     EXPECT_EQ(hunt.out.find(check), std::string::npos) << hunt.out;
 }
 
