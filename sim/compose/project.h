@@ -70,7 +70,7 @@ inline bool is_compose_file(const std::filesystem::path& path) {
 // `files` is as for merge_files(). Throws ConfigError.
 Project read_project(const std::vector<std::filesystem::path>& files, const Variables& environment);
 // The same, but with made-up values in place of secrets (secret_replacements.h). The values that
-// were `stored` with a reproducer stand in for unset variables, and for an env file that is absent.
+// were `stored` with a reproducer are the defaults for unset variables and a missing env file.
 Project read_project_for_run(const std::vector<std::filesystem::path>& files,
                              const Variables& environment, const Variables& stored = {});
 

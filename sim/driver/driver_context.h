@@ -31,13 +31,13 @@ class ProgressDisplay {
 struct ScenarioRequest {
   std::string wanted;                 // a path or a name
   std::vector<std::string> settings;  // for set_fields()
-  Variables made_up_secrets;          // stand in for the variables that a Compose file lacks
+  Variables made_up_secrets;          // defaults for the unset variables of a Compose file
 };
 
 // A scenario as its file describes it now.
 struct PresentScenario {
   Scenario scenario;
-  bool lacks_env_file = false;  // only the made-up secrets stand in for that
+  bool lacks_env_file = false;  // the made-up secrets were used instead of that file
 };
 
 struct DriverContext {

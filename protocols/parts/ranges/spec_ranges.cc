@@ -1,7 +1,5 @@
 #include "protocols/parts/ranges/spec_ranges.h"
 
-#include <algorithm>
-
 #include "protocols/parts/ranges/checks/invariants.h"
 #include "protocols/parts/replicated/spec_state_machine.h"
 #include "protocols/raft/spec.h"

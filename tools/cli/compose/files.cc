@@ -32,7 +32,7 @@ compose_file::Project read_compose_project(const std::vector<std::filesystem::pa
   print_compose_warnings(project.warnings, context);
   if (project.lacks_env_file)
     context.driver().warn(
-        "an env file is absent, so made-up secrets of a reproducer stand in for it");
+        "an env file is absent, so Seedbed uses a reproducer's made-up secrets instead");
   std::vector<std::string> names;
   for (const auto& [name, value] : project.made_up_secrets) names.push_back(name);
   if (names.empty()) return project;
