@@ -30,6 +30,7 @@
 #include "sim/run/branch/command_start.h"
 #include "sim/run/branch/program_control.h"
 #include "sim/run/roles/composer_role.h"
+#include "sim/run/roles/hidden_crashes.h"
 #include "sim/run/roles/member_roles.h"
 #include "sim/run/roles/program_roles.h"
 #include "sim/run/roles/unsimulated_use.h"
@@ -175,6 +176,9 @@ std::vector<CheckSpec> checks() {
 std::vector<ProbeSpec> probes_of_services() {
   return {
       {programs::kRestartProbe, "a server exited, and its restart policy started it again"},
+      {kHiddenCrashProbe, "a server failed, and its restart policy started it again"},
+      {programs::kOptionalHealthProbe,
+       "These services never got healthy, and only optional dependencies waited for that:", true},
       {programs::kFailedFaultCommandProbe,
        "These commands of faults failed, and may have had no effect:", true},
       {kNoFileMatchedProbe, "These faults did not fire, for lack of a file:", true},
@@ -182,11 +186,11 @@ std::vector<ProbeSpec> probes_of_services() {
        "Programs of this host, whose versions may differ, stood in for images:", true},
       {programs::kNotSimulatedProbe, "Unlike in a container, this was not simulated:", true},
       {kUnsimulatedUseProbe,
-       "Nodes share no files and have no socket of the host, so a failure is inconclusive "
+       "Nodes share no bind mounts and have no socket of the host, so a failure is inconclusive "
        "unless options.ignore_shared_mounts is set:",
        true},
       {programs::kListedSourcesProbe,
-       "Nodes share no files, so these listings lacked the file of another node. A failure "
+       "Nodes share no bind mounts, so these listings lacked the file of another node. A failure "
        "counts all the same, because the folder holds sources:",
        true},
       {kInvalidCertificateProbe, "Programs may have refused a certificate:", true},

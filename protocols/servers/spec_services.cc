@@ -1,6 +1,7 @@
 #include "protocols/servers/spec_services.h"
 
 #include <fmt/format.h>
+#include <sys/stat.h>
 
 #include <algorithm>
 #include <filesystem>
@@ -10,8 +11,6 @@
 #include "protocols/servers/servers.pb.h"
 #include "sim/core/join.h"
 #include "sim/core/strings.h"
-#include "sim/guest/data/storage.h"
-#include "sim/guest/file_tree.h"
 #include "sim/programs/disk/node_disk.h"
 #include "sim/programs/plan/program_plan.h"
 #include "sim/run/roles/composer_role.h"
@@ -70,24 +69,48 @@ std::string complaint_about_dependency(const wire::Dependency& dependency, const
   return "";
 }
 
+bool is_normal_path(const std::string& path) {
+  return path == "/" || (path.starts_with('/') && !path.ends_with('/') &&
+                         std::filesystem::path(path).lexically_normal().native() == path);
+}
+
+std::string complaint_about_mount(const wire::Mount& mount) {
+  const auto type = programs::mount_type_named(mount.type());
+  if (!type) return fmt::format("'{}' is none of bind, link, volume, tmpfs and text", mount.type());
+  const std::string target = std::filesystem::path(mount.target()).lexically_normal();
+  const bool needs_source = programs::MountPlan{.type = *type}.has_file_of_host();
+  if ((needs_source && mount.source().empty()) || !target.starts_with('/'))
+    return "a mount needs a source, and an absolute path as its target";
+  if (mount.mode() > ALLPERMS) return "the mode of a mount is at most 07777";
+  return programs::may_lie_on_disk(target) ? "" : "nothing can be mounted at " + target;
+}
+
+std::string complaint_about_host_program(const wire::Service& service) {
+  constexpr size_t kMaxDigitsOfGroup = 9;
+  if (!service.entrypoint().empty() || !service.user().empty())
+    return "entrypoint and user need an image";
+  for (const std::string& group : service.group_add()) {
+    if (group.empty() || group.size() > kMaxDigitsOfGroup ||
+        group.find_first_not_of("0123456789") != std::string::npos)
+      return "without an image, group_add takes numbers";
+  }
+  for (const wire::Copy& copy : service.host_build().copy()) {
+    if (!is_normal_path(copy.target()) || copy.mode() > ALLPERMS)
+      return "a copy needs an absolute path as its target, and a mode of at most 07777";
+  }
+  return "";
+}
+
 // It reads no file.
 std::string complaint_about_image(const wire::Service& service) {
   if (service.has_build() && !service.image().empty()) return "give either image or build";
-  if (!programs::runs_in_image(service)) {
-    const bool has_none = service.entrypoint().empty() && service.working_dir().empty() &&
-                          service.user().empty() && service.mount().empty();
-    return has_none ? "" : "entrypoint, working_dir, user and mount need an image";
-  }
   if (!service.working_dir().empty() && !service.working_dir().starts_with('/'))
     return "working_dir must be an absolute path";
   for (const wire::Mount& mount : service.mount()) {
-    const std::string target = std::filesystem::path(mount.target()).lexically_normal();
-    if (mount.source().empty() || !target.starts_with('/'))
-      return "a mount needs a source, and an absolute path as its target";
-    if (!programs::may_lie_on_disk(target) || guest::is_within(target, guest::kDataDirectory))
-      return fmt::format("nothing of the host can be mounted at {}", target);
+    if (std::string complaint = complaint_about_mount(mount); !complaint.empty()) return complaint;
   }
-  return "";
+  if (!programs::runs_in_image(service)) return complaint_about_host_program(service);
+  return service.has_host_build() ? "host_build is for a role without an image" : "";
 }
 
 std::string complaint_about_service(const wire::Service& service, const Setup& setup,

@@ -37,12 +37,20 @@ struct ProgramRules {
   bool limits_output = false;  // short log lines have a least cost, and endless printing is a flood
   bool reports_certificates = false;
   bool looks_again = false;  // at a final state that may only be late
+
+  // --- Containers ---
+  bool has_mount_points = false;  // they are listed and busy, and no rename crosses them
+  // /data is an ordinary folder, /etc/hosts is a file, and a new volume belongs to root.
+  bool has_files_of_docker = false;
+  bool has_process_one = false;  // the main process of a container has the id 1
+  bool keeps_jobs_finished = false;
+  bool explains_exits = false;  // also those that a restart policy hides
 };
 
 // Up to release 0.4.0.
 inline constexpr ProgramRules kFirstRules{.number = 1};
 
-// Since release 0.5.0.
+// Of release 0.5.0.
 inline constexpr ProgramRules kSecondRules{.number = 2,
                                            .charges_for_work = true,
                                            .favours_compilers = true,
@@ -60,5 +68,17 @@ inline constexpr ProgramRules kSecondRules{.number = 2,
                                            .limits_output = true,
                                            .reports_certificates = true,
                                            .looks_again = true};
+
+// Since release 0.6.0.
+inline constexpr ProgramRules kThirdRules = [] {
+  ProgramRules rules = kSecondRules;
+  rules.number = 3;
+  rules.has_mount_points = true;
+  rules.has_files_of_docker = true;
+  rules.has_process_one = true;
+  rules.keeps_jobs_finished = true;
+  rules.explains_exits = true;
+  return rules;
+}();
 
 }  // namespace seedbed

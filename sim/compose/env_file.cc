@@ -73,9 +73,10 @@ std::string take_value(std::string_view& text, const Place& place, VariableScope
 }
 
 // Removes an assignment or a comment from `text`, but not the LF after it.
-void take_assignment(std::string_view& text, const Place& place, bool is_raw, VariableScope outer,
-                     Variables& variables, Reading& reading) {
-  std::string_view head = without_blanks(take_before(text, "=:\n"), kEnvFileBlanks);
+void take_assignment(std::string_view& text, const Place& place, const EnvFile& file,
+                     VariableScope outer, Variables& variables, Reading& reading) {
+  std::string_view head =
+      without_blanks(take_before(text, file.is_raw ? "=\n" : "=:\n"), kEnvFileBlanks);
   const bool has_value = !text.empty() && text.front() != '\n';
   if (head.starts_with('#') || (head.empty() && !has_value)) {
     take_before(text, "\n");
@@ -88,10 +89,12 @@ void take_assignment(std::string_view& text, const Place& place, bool is_raw, Va
   const std::string name(head);
   if (has_value) {
     text.remove_prefix(1);
+    const size_t uses_before = reading.private_values.uses();
     std::string value =
-        is_raw ? std::string(take_before(text, "\n"))
-               : take_value(text, place, {outer.first, outer.second, &variables}, reading);
-    variables[name] = reading.secrets.take(name, std::move(value));
+        file.is_raw ? std::string(take_before(text, "\n"))
+                    : take_value(text, place, {outer.first, outer.second, &variables}, reading);
+    variables[name] =
+        reading.take(name, value, !file.is_tracked || reading.private_values.uses() > uses_before);
   } else if (const std::string* const inherited = outer.find(name)) {
     reading.budget.spend_bytes(inherited->size(), place);
     variables[name] = *inherited;
@@ -105,7 +108,7 @@ void read_env_file(const EnvFile& file, VariableScope outer, Variables& variable
   Place place{std::make_shared<const std::string>(file.name)};
   for (std::string_view rest = file.text; !rest.empty();) {
     const std::string_view before = rest;
-    take_assignment(rest, place, file.is_raw, outer, variables, reading);
+    take_assignment(rest, place, file, outer, variables, reading);
     if (rest.starts_with('\n')) rest.remove_prefix(1);
     const std::string_view taken = before.substr(0, before.size() - rest.size());
     if (taken.find('\0') != std::string_view::npos) place.refuse("the line has a zero byte");

@@ -11,8 +11,9 @@ namespace seedbed::compose_file {
 
 struct EnvFile {
   std::string_view text;
-  std::string name;     // for messages
-  bool is_raw = false;  // values are taken as they are written
+  std::string name;         // for messages
+  bool is_raw = false;      // values are taken as they are written
+  bool is_tracked = false;  // by git
 };
 
 // Adds the variables of `file` to `variables`. A value can use those of `outer`, and then those of

@@ -102,6 +102,7 @@ Words add_database(Scenario& scenario, Options& options, servers::wire::Service&
   Options made_options;
   CHECK(made.options().UnpackTo(&made_options));
   if (wanted.stop_signal().empty()) wanted.set_stop_signal(made_options.service(0).stop_signal());
+  wanted.mutable_mount()->MergeFrom(made_options.service(0).mount());
   wanted.clear_database();
   wanted.clear_schema();
   made_options.clear_service();

@@ -1,6 +1,14 @@
 #include "sim/compose/interpolation.h"
 
 #include <fmt/format.h>
+#include <fnmatch.h>
+
+#include <algorithm>
+#include <span>
+
+#include "sim/child/secrets/secrets.h"
+#include "sim/compose/command_words.h"
+#include "sim/core/check.h"
 
 namespace seedbed::compose_file {
 namespace {
@@ -9,6 +17,9 @@ class Interpolator {
  public:
   Interpolator(std::string_view text, const Place& place, VariableScope scope, Reading& reading)
       : rest_(text), place_(place), scope_(scope), reading_(reading) {}
+
+  bool hides_private_values = false;
+  Variables used_private_values;
 
   // Reads to the end or, below depth 0, to the brace that closes a variable. Unless `is_used`, it
   // checks only the syntax.
@@ -80,7 +91,9 @@ class Interpolator {
   std::string value_of(const std::string& name) {
     if (const std::string* const value = scope_.find(name)) {
       reading_.budget.spend_bytes(value->size(), place_);
+      if (hides_private_values) return reading_.use(name, *value);
       reading_.secrets.note_use(name);
+      if (reading_.private_values.note_use(name, *value)) used_private_values[name] = *value;
       return *value;
     }
     if (reading_.unset_variables.insert(name).second) {
@@ -100,7 +113,93 @@ class Interpolator {
   Reading& reading_;
 };
 
+// The texts that reach programs as they are, by their paths in a document.
+constexpr const char* kTextsOfPrograms[] = {"/services/*/environment/*",
+                                            "/services/*/build/args/*",
+                                            "/services/*/healthcheck/test",
+                                            "/services/*/healthcheck/test/*",
+                                            "/services/*/command/[1-9]*",
+                                            "/services/*/entrypoint/[1-9]*",
+                                            "/services/*/x-seedbed/env/*",
+                                            "/x-seedbed/*/*/env/*",
+                                            "/x-seedbed/tests/env/*",
+                                            "/configs/*/content",
+                                            "/secrets/*/content"};
+// Seedbed splits these into words, and looks for the first.
+constexpr const char* kLinesOfPrograms[] = {
+    "/services/*/command",         "/services/*/command/0",
+    "/services/*/entrypoint",      "/services/*/x-seedbed/command",
+    "/services/*/x-seedbed/ready", "/services/*/x-seedbed/setup/*",
+    "/x-seedbed/clients/*",        "/x-seedbed/checkers/*",
+    "/x-seedbed/*/*/command",      "/x-seedbed/tests",
+    "/x-seedbed/tests/command",    "/x-seedbed/setup/*"};
+
+bool is_among_paths(const std::string& path, std::span<const char* const> patterns) {
+  return std::ranges::any_of(patterns, [&](const char* pattern) {
+    return fnmatch(pattern, path.c_str(), FNM_PATHNAME) == 0;
+  });
+}
+
+// True if the line with references starts the same program with the same words as `plain`.
+bool keeps_its_words(const std::string& line, const Tree& plain) try {
+  Warnings ignored;
+  Words words = words_in(Tree(line, plain.place), ignored);
+  for (std::string& word : words) {
+    if (&word != words.data() || word.starts_with('-')) word = revealed(word);
+  }
+  return words == words_in(plain, ignored);
+} catch (const ConfigError&) {
+  return false;
+}
+
+void interpolate_scalar(Tree& scalar, const std::string& path, VariableScope scope,
+                        Reading& reading) {
+  const std::string written = scalar.text();
+  Interpolator plain(written, scalar.place, scope, reading);
+  scalar.set_text(plain.read_text(0, /*is_used=*/true));
+  scalar.is_plain = false;
+  if (plain.used_private_values.empty()) return;
+  const bool names_variable = scalar.key.empty() &&
+                              path.find("/environment/") != std::string::npos &&
+                              written.find('$') < written.find('=');
+  const bool is_text = is_among_paths(path, kTextsOfPrograms) && !names_variable;
+  if (is_text || is_among_paths(path, kLinesOfPrograms)) {
+    Interpolator hiding(written, scalar.place, scope, reading);
+    hiding.hides_private_values = true;
+    std::string text = hiding.read_text(0, /*is_used=*/true);
+    if (is_text || keeps_its_words(text, scalar)) return scalar.set_text(std::move(text));
+  }
+  // Other extensions only hold fragments, which aliases repeat elsewhere.
+  if (!path.starts_with("/x-") || path.starts_with("/x-seedbed/"))
+    reading.private_values.exposed.merge(plain.used_private_values);
+}
+
+void interpolate_below(Tree& tree, const std::string& path, VariableScope scope, Reading& reading) {
+  if (tree.is_scalar() && tree.text().find('$') != std::string::npos)
+    interpolate_scalar(tree, path, scope, reading);
+  constexpr size_t kMaxKeyBytes = 32;  // no pattern has a longer one
+  for (size_t i = 0; i < tree.children().size(); ++i) {
+    Tree& child = tree.children()[i];
+    interpolate_below(
+        child,
+        path + "/" + (tree.is_list() ? std::to_string(i) : child.key.substr(0, kMaxKeyBytes)),
+        scope, reading);
+  }
+}
+
 }  // namespace
+
+std::string Reading::take(const std::string& name, const std::string& value,
+                          bool has_private_origin) {
+  std::string taken = secrets.take(name, value);
+  if (has_private_origin && taken == value) private_values.add(name, value);
+  return taken;
+}
+
+std::string Reading::use(const std::string& name, const std::string& value) {
+  secrets.note_use(name);
+  return private_values.hide(name, value);
+}
 
 const std::string* VariableScope::find(const std::string& name) const {
   for (const Variables* variables : {first, second, third}) {
@@ -116,11 +215,7 @@ std::string interpolate(std::string_view text, const Place& place, VariableScope
 }
 
 void interpolate(Tree& tree, VariableScope scope, Reading& reading) {
-  if (tree.is_scalar() && tree.text().find('$') != std::string::npos) {
-    tree.set_text(interpolate(tree.text(), tree.place, scope, reading));
-    tree.is_plain = false;
-  }
-  for (Tree& child : tree.children()) interpolate(child, scope, reading);
+  interpolate_below(tree, "", scope, reading);
 }
 
 }  // namespace seedbed::compose_file

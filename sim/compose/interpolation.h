@@ -7,17 +7,24 @@
 #include <string_view>
 
 #include "sim/child/variables.h"
-#include "sim/compose/secret_replacements.h"
+#include "sim/compose/secrets/private_values.h"
+#include "sim/compose/secrets/secret_replacements.h"
 #include "sim/compose/tree.h"
 
 namespace seedbed::compose_file {
 
 // What the files of one project share while they are read.
 struct Reading {
+  // The value that a variable of the shell or of an env file has in this reading.
+  std::string take(const std::string& name, const std::string& value, bool has_private_origin);
+  // The text that a service's environment gets for the variable.
+  std::string use(const std::string& name, const std::string& value);
+
   Budget budget;
   Warnings warnings;
   std::set<std::string> unset_variables;  // that have a warning
   SecretReplacements secrets{Variables()};
+  PrivateValues private_values{};
   bool lacks_env_file = false;
 };
 
@@ -35,7 +42,8 @@ struct VariableScope {
 // A variable that is not set is empty, with a warning. Both throw ConfigError.
 std::string interpolate(std::string_view text, const Place& place, VariableScope scope,
                         Reading& reading);
-// Interpolates the values of `tree`, but not its keys.
+// Interpolates the values of `tree`, which is a whole document, but not its keys. Private values
+// become references wherever only a program needs them.
 void interpolate(Tree& tree, VariableScope scope, Reading& reading);
 
 }  // namespace seedbed::compose_file

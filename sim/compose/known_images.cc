@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <charconv>
 
+#include "sim/child/secrets/secrets.h"
 #include "sim/compose/mariadb_image.h"
 #include "sim/compose/mounts.h"
 #include "sim/compose/service_keys.h"
@@ -113,6 +114,8 @@ void remove_database_volume(Service& service, const std::string& folder, Warning
       warn_of_difference(mount.place, "starting with the database in " + mount.source, warnings);
     if (mount.type == "tmpfs")
       warn_of_difference(mount.place, "emptying a tmpfs at each start", warnings);
+    if (mount.is_shared)
+      warn_of_difference(mount.place, "sharing the files of this database", warnings);
     return true;
   });
 }
@@ -139,11 +142,12 @@ void stand_in_for_postgres(RoleDraft& role, const std::string& tag, Warnings& wa
     variables["POSTGRES_HOST_AUTH_METHOD"] =
         !has_password && trusts_without_password(tag) ? "trust" : "md5";
   }
-  if (!has_password && variables["POSTGRES_HOST_AUTH_METHOD"] != "trust")
+  if (!has_password && revealed(variables["POSTGRES_HOST_AUTH_METHOD"]) != "trust")
     place.refuse("this image needs POSTGRES_PASSWORD, or POSTGRES_HOST_AUTH_METHOD=trust");
   if (!is_set("POSTGRES_USER")) variables["POSTGRES_USER"] = "postgres";
   remove_database_volume(
-      role.service, variables.contains("PGDATA") ? variables["PGDATA"] : "/var/lib/postgresql/data",
+      role.service,
+      variables.contains("PGDATA") ? revealed(variables["PGDATA"]) : "/var/lib/postgresql/data",
       warnings);
   variables["PGDATA"] = "/data";
   variables.try_emplace("PGHOST", "/tmp/seedbed-postgres");
@@ -216,6 +220,11 @@ void stand_in_for_known_image(RoleDraft& role, Warnings& warnings) {
     return;
   }
   role.is_known_image = true;
+  const std::string server = name.repository == "postgres" ? "initdb"
+                             : name.repository == "redis"  ? "redis-server"
+                                                           : "mariadbd";
+  role.lacks_program = (role.is_stand_in || role.lacks_program) &&
+                       find_on_path(server, "", role.fields["env"].texts()) == server;
 }
 
 }  // namespace seedbed::compose_file

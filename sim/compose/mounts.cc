@@ -8,6 +8,7 @@
 
 #include "sim/child/quoted_word.h"
 #include "sim/compose/service_keys.h"
+#include "sim/core/strings.h"
 
 namespace seedbed::compose_file {
 namespace {
@@ -27,87 +28,114 @@ bool is_socket(const Mount& mount) {
          (mount.source.ends_with(".sock") || type_on_host(mount.source) == fs::file_type::socket);
 }
 
-void add_setup(RoleDraft& role, const Words& words, const Place& place) {
-  role.add("setup", command_line(words), place);
+// YAML's forms of a number, among which 0440 and 0o440 are octal.
+std::string number_in(const Tree& value) {
+  std::string text = value.text();
+  if (text.starts_with("0o")) text.erase(1, 1);
+  if (text.empty() || text.find_first_not_of("0123456789") != std::string::npos)
+    value.refuse(fmt::format("'{}' is no number", value.text()));
+  return text;
 }
 
-// Makes `folder` exist, and puts it on the disk.
-void add_disk_folder(RoleDraft& role, const std::string& folder, const Place& place) {
-  if (folder != kDiskFolder) role.add("data_path", without_placeholders(folder), place);
-}
-
-void add_mount_of_image(RoleDraft& role, const Mount& mount, fs::file_type type) {
-  const bool is_folder = type == fs::file_type::directory;
-  const bool is_absent = type == fs::file_type::not_found;
-  if (is_absent || (is_folder && !mount.is_read_only))
-    add_disk_folder(role, mount.target, mount.place);
-  std::error_code ignored;
-  if (is_absent ||
-      (mount.target == kDiskFolder && is_folder && fs::is_empty(mount.source, ignored)))
-    return;
-  Tree& fields = role.mounts_of_image->append(Tree(Tree::Kind::kMapping, mount.place));
-  fields.set("source", path_from(role.directory, mount.source));
+Tree& add_fields_of(RoleDraft& role, const Mount& mount, const std::string& type) {
+  Tree& fields = role.options.entry("mount").append(Tree(Tree::Kind::kMapping, mount.place));
+  if (type == "bind" || type == "link")
+    fields.set("source", path_from(role.directory, mount.source));
   fields.set("target", mount.target);
+  if (type != "bind") fields.set("type", type);
+  if (mount.is_read_only) fields.set("read_only", "true");
+  for (const char* const key : {"mode", "uid", "gid"}) {
+    if ((type == "text" || type == "tmpfs") && !mount.options[key].is_null())
+      fields.set(key, number_in(mount.options[key]));
+  }
+  return fields;
+}
+
+// A program that starts in a folder of the host can reach a source by two paths. A link keeps what it
+// sees there the same.
+bool needs_link(const RoleDraft& role, const Mount& mount) {
+  if (role.runs_in_image || role.is_known_image || !role.options["working_dir"].is_null())
+    return false;
+  const bool starts_in_it = is_at_or_below(role.service.keys["working_dir"].text(), mount.target);
+  const bool is_free = type_on_host(mount.target) == fs::file_type::not_found &&
+                       !is_at_or_below(mount.target, kDiskFolder);
+  return is_free && (!mount.is_read_only || starts_in_it);
 }
 
 void add_bind_mount(RoleDraft& role, const Mount& mount, Warnings& warnings) {
   const fs::file_type type = type_on_host(mount.source);
-  const bool is_absent = type == fs::file_type::not_found;
+  const bool is_absent = type == fs::file_type::not_found;  // Docker then creates a folder
+  const bool is_folder = is_absent || type == fs::file_type::directory;
   if (is_socket(mount))
     return warn_of_difference(mount.place, "the host's socket " + mount.source, warnings);
   if (is_absent && mount.key != "volumes")
     mount.place.refuse(fmt::format("{}: there is no file {}", mount.key, mount.source));
-  if (role.mounts_of_image) return add_mount_of_image(role, mount, type);
-  const std::string source = path_from(role.directory, mount.source);
-  // A link cannot replace a folder, so such a target gets copies.
-  const bool has_folder = !bound_path(role.service, fs::path(mount.target).parent_path()) &&
-                          type_on_host(mount.target) == fs::file_type::directory;
-  if (mount.source != mount.target && (has_folder || mount.target == kDiskFolder)) {
-    if (!mount.is_read_only) add_disk_folder(role, mount.target, mount.place);
-    if (!is_absent) add_setup(role, {"cp", "-RT", "--", source, mount.target}, mount.place);
-    if (std::error_code ignored;
-        mount.target != kDiskFolder && !fs::is_empty(mount.target, ignored))
-      warn_of_difference(mount.place, "hiding the host's files in " + mount.target, warnings);
-    return;
+  if (mount.target == "/dev" || is_at_or_below(mount.target, "/sys") ||
+      is_at_or_below(mount.target, "/proc"))
+    return warn_of_difference(mount.place, "a mount at " + mount.target, warnings);
+  const auto put_on_disk = [&](const std::string& folder) {
+    role.add("data_path", without_placeholders(folder), mount.place);
+  };
+  if (is_folder && needs_link(role, mount)) {
+    add_fields_of(role, mount, "link");
+    if (mount.is_read_only)
+      return warn_of_difference(mount.place, "refusing writes to a read-only volume", warnings);
+    return put_on_disk(path_from(role.directory, mount.source));
   }
-  // Docker creates a folder that the host lacks.
-  if (is_absent || (type == fs::file_type::directory && !mount.is_read_only))
-    add_disk_folder(role, source, mount.place);
-  const fs::path parent = fs::path(mount.target).parent_path();
-  const fs::path place_of_link =
-      bound_path(role.service, parent).value_or(parent) / fs::path(mount.target).filename();
-  if (place_of_link == mount.source) return;
-  add_setup(role, {"mkdir", "-p", parent.string()}, mount.place);
-  add_setup(role, {"ln", "-sfrT", "--", source, mount.target}, mount.place);
+  Tree& fields = add_fields_of(role, mount, is_absent ? "volume" : "bind");
+  if (mount.key == "secrets") fields.set("secret", "true");
+  if (is_folder && !is_absent && !mount.is_read_only) put_on_disk(mount.target);
+  if (std::error_code error; is_folder && !role.runs_in_image && mount.source != mount.target &&
+                             mount.target != kDiskFolder && !fs::is_empty(mount.target, error) &&
+                             !error)
+    warn_of_difference(mount.place, "hiding the host's files in " + mount.target, warnings);
 }
 
-void add_temporary_folder(RoleDraft& role, const std::string& folder, const Place& place,
-                          Warnings& warnings) {
-  if (role.mounts_of_image) {
-    add_disk_folder(role, folder, place);  // the image may have no mkdir
-  } else {
-    add_setup(role, {"mkdir", "-p", "--", folder}, place);
-  }
-  warn_of_difference(place, "emptying a tmpfs at each start", warnings);
+void add_volume(RoleDraft& role, const Mount& mount) {
+  // A program of the host always has this folder.
+  if (!role.runs_in_image && mount.target == kDiskFolder && !mount.is_shared && !mount.is_read_only)
+    return;
+  Tree& fields = add_fields_of(role, mount, "volume");
+  if (mount.is_shared) fields.set("source", mount.source);
+  if (mount.options["nocopy"].boolean(false)) fields.set("no_copy", "true");
+  // What an image would have installed there, as in /app/node_modules, must come from the host.
+  const std::optional<fs::path> bound = bound_path(role.service, mount.target);
+  if (!role.runs_in_image && bound && type_on_host(*bound) == fs::file_type::directory)
+    add_copy(role, *bound, mount.target);
 }
 
 void add_mount(RoleDraft& role, const Mount& mount, Warnings& warnings) {
   if (mount.type == "bind") {
     add_bind_mount(role, mount, warnings);
   } else if (mount.type == "volume") {
-    const std::optional<fs::path> bound =
-        role.mounts_of_image ? std::nullopt : bound_path(role.service, mount.target);
-    add_disk_folder(role, bound ? path_from(role.directory, *bound) : mount.target, mount.place);
+    add_volume(role, mount);
   } else if (mount.type == "tmpfs") {
-    add_temporary_folder(role, mount.target, mount.place, warnings);
+    add_fields_of(role, mount, mount.type);
+    if (!mount.options["size"].is_null())
+      warn_of_difference(mount.place, "the size of a tmpfs", warnings);
   } else if (mount.type == "text") {
-    add_setup(role,
-              {"sh", "-c", R"(mkdir -p "${1%/*}/" && printf %s "$2" >"$1")", "sh", mount.target,
-               mount.content},
-              mount.place);
+    add_fields_of(role, mount, mount.type).set("content", mount.content);
   } else {
     mount.place.refuse(fmt::format("{}: the type '{}' cannot be simulated", mount.key, mount.type));
   }
+}
+
+// An item of the key `tmpfs`, such as "/run:mode=770,uid=33".
+Mount tmpfs_in(const Tree& item) {
+  const Words words = split_words(item.text(), ":,");
+  if (words.empty()) item.refuse("tmpfs: name a folder");
+  Mount mount{.key = "tmpfs",
+              .type = "tmpfs",
+              .target = words.front(),
+              .is_read_only = std::ranges::count(words, "ro") > 0,
+              .place = item.place,
+              .options = {Tree::Kind::kMapping, item.place}};
+  for (const std::string& word : words) {
+    const Words option = split(word, '=');
+    if (option.size() == 2)
+      mount.options.set(option[0], (option[0] == "mode" ? "0" : "") + option[1]);
+  }
+  return mount;
 }
 
 struct SourceUse {
@@ -116,7 +144,7 @@ struct SourceUse {
   const Mount* last = nullptr;
   const Service* last_service = nullptr;
 };
-using SourceUses = std::map<fs::path, SourceUse>;  // only the source of a bind mount is absolute
+using SourceUses = std::map<fs::path, SourceUse>;
 
 // The shortest key of `uses` at or above `source`; empty if there is none.
 fs::path outermost_source(const SourceUses& uses, const fs::path& source) {
@@ -133,7 +161,7 @@ SourceUses uses_of_sources(const std::vector<Service>& services) {
   std::vector<std::pair<const Service*, const Mount*>> mounts;
   for (const Service& service : services) {
     for (const Mount& mount : service.mounts) {
-      if (mount.source.empty() || is_socket(mount)) continue;
+      if (mount.type != "bind" || is_socket(mount)) continue;
       uses.try_emplace(mount.source);
       mounts.emplace_back(&service, &mount);
     }
@@ -165,19 +193,39 @@ std::optional<fs::path> bound_path(const Service& service, const fs::path& path)
   return innermost->source / path.lexically_relative(innermost->target);
 }
 
+Tree& add_copy(RoleDraft& role, const fs::path& source, const std::string& target) {
+  Tree& fields = role.options.entry("host_build")
+                     .entry("copy")
+                     .append(Tree(Tree::Kind::kMapping, role.service.keys.place));
+  fields.set("source", path_from(role.directory, source));
+  fields.set("target", target);
+  return fields;
+}
+
+void mark_shared_volumes(std::vector<Service>& services) {
+  std::map<std::string, int64_t> uses;
+  for (const Service& service : services) {
+    for (const Mount& mount : service.mounts) {
+      if (mount.type == "volume" && !mount.source.empty()) uses[mount.source] += service.replicas;
+    }
+  }
+  for (Service& service : services) {
+    for (Mount& mount : service.mounts) mount.is_shared = uses[mount.source] > 1;
+  }
+}
+
 void add_mounts(RoleDraft& role, Warnings& warnings) {
   std::vector<Mount> mounts = role.service.mounts;
+  for (const Tree& item : role.service.keys["tmpfs"].as_list()) mounts.push_back(tmpfs_in(item));
   if (mounts.size() > kMaxMounts)
     role.service.keys.refuse(fmt::format("a service may have at most {} mounts", kMaxMounts));
-  std::ranges::sort(mounts, {}, &Mount::target);  // a folder comes before those below it
+  std::ranges::stable_sort(mounts, {}, &Mount::target);
   for (const Mount& mount : mounts) add_mount(role, mount, warnings);
-  for (const Tree& folder : role.service.keys["tmpfs"].as_list())
-    add_temporary_folder(role, folder.text().substr(0, folder.text().find(':')), folder.place,
-                         warnings);
-  const auto read_only = std::ranges::find_if(
-      mounts, [](const Mount& mount) { return mount.is_read_only && mount.key == "volumes"; });
-  if (read_only != mounts.end() && !role.is_known_image)
-    warn_of_difference(read_only->place, "refusing writes to a read-only volume", warnings);
+  const Tree& read_only = role.service.keys["read_only"];
+  if (!read_only.boolean(false)) return;
+  // A database of the host writes to other places than that of its image.
+  if (role.is_stand_in) return warn_of_difference(read_only.place, read_only.key, warnings);
+  role.options.set("read_only", "true");
 }
 
 void add_shared_mounts(const std::vector<Service>& services, const fs::path& folder, Tree& options,
@@ -195,7 +243,7 @@ void add_shared_mounts(const std::vector<Service>& services, const fs::path& fol
       if (is_socket(mount)) own.entry("host_socket").append({mount.target, mount.place});
       const fs::path outer = outermost_source(uses, mount.source);
       if (outer.empty() || is_socket(mount)) continue;
-      const fs::path name = outer.is_absolute() ? fs::path(".") / path_from(folder, outer) : outer;
+      const fs::path name = fs::path(".") / path_from(folder, outer);
       Tree& fields = own.entry("shared_mount").append(Tree(Tree::Kind::kMapping, mount.place));
       fields.set("source", name.string() + mount.source.substr(outer.native().size()));
       fields.set("target", mount.target);

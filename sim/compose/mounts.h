@@ -1,5 +1,5 @@
-// Volumes, secrets and configs, as folders on the simulated disk and as links in a node's private
-// files. The host's files never change.
+// Volumes, bind mounts, secrets and configs, as the mounts of options.service. The host's files never
+// change.
 #pragma once
 
 #include <filesystem>
@@ -16,10 +16,16 @@ bool is_at_or_below(const std::filesystem::path& path, const std::filesystem::pa
 std::optional<std::filesystem::path> bound_path(const Service& service,
                                                 const std::filesystem::path& path);
 
-// Adds the role's `data_path` and `setup`. Throws ConfigError.
+// Adds to the role's `host_build`, and returns the fields of the copy.
+Tree& add_copy(RoleDraft& role, const std::filesystem::path& source, const std::string& target);
+
+// Sets `is_shared` for the named volumes that the nodes mount more than once.
+void mark_shared_volumes(std::vector<Service>& services);
+
+// Adds the role's `mount`, `data_path` and `read_only`. Throws ConfigError.
 void add_mounts(RoleDraft& role, Warnings& warnings);
 
-// Nodes share no files. Warns if they have a writable volume or bind mount in common, and adds
+// Nodes share no bind mounts. Warns if they have a writable one in common, and adds
 // `shared_mount` and `host_socket` to `options`, which has an item for each of the `services`.
 // `folder` is the scenario's.
 void add_shared_mounts(const std::vector<Service>& services, const std::filesystem::path& folder,

@@ -67,6 +67,7 @@ class ServiceReader {
   ServiceReader(const MergedFiles& files, Reading& reading) : files_(files), reading_(reading) {
     const std::string* const list = VariableScope{&files.variables}.find("COMPOSE_PROFILES");
     std::set<std::string> profiles;
+    if (list == nullptr || list->empty()) profiles.insert("");
     for (std::string profile : split(list == nullptr ? "" : *list, ',')) {
       std::erase(profile, ' ');
       profiles.insert(profile);
@@ -117,9 +118,9 @@ class ServiceReader {
     for (const Tree& variable : mapping.entries()) {
       if (variable.key.empty() || variable.key.ends_with('+'))
         variable.place.refuse(fmt::format("'{}' is no name for a variable", variable.key));
-      const std::string* const value =
-          variable.is_null() ? find_variable(variable.key, variable.place) : &variable.text();
-      if (value != nullptr) own[variable.key] = *value;
+      const std::optional<std::string> value =
+          variable.is_null() ? find_variable(variable.key, variable.place) : variable.text();
+      if (value) own[variable.key] = *value;
     }
     return own;
   }
@@ -127,9 +128,11 @@ class ServiceReader {
   Variables environment_in(const Tree& keys) {
     Variables own = variables_in(keys["environment"]);
     Variables variables;
+    std::set<std::filesystem::path> paths;  // a repeated file keeps its first position
     for (const Tree& file : keys["env_file"].children()) {
       file.require_keys("path required format");
       const std::filesystem::path path = file["path"].text();
+      if (!paths.insert(path).second) continue;
       std::error_code ignored;
       const bool is_absent = !exists(path, ignored);
       if (is_absent && !file["required"].boolean(true)) continue;
@@ -139,21 +142,23 @@ class ServiceReader {
         continue;
       }
       const std::string text = read_text_file(path, file.place, reading_.budget);
-      read_env_file(
-          {.text = text, .name = shown_path(path), .is_raw = file["format"].text() == "raw"},
-          {&files_.variables, &own}, variables, reading_);
+      read_env_file({.text = text,
+                     .name = shown_path(path),
+                     .is_raw = file["format"].text() == "raw",
+                     .is_tracked = is_tracked_by_git(path)},
+                    {&files_.variables, &own}, variables, reading_);
     }
     for (const Tree& variable : keys["environment"].entries()) variables.erase(variable.key);
-    for (const auto& [name, value] : variables) reading_.secrets.note_use(name);
+    for (auto& [name, value] : variables) value = reading_.use(name, value);
     variables.merge(own);
     return variables;
   }
 
-  const std::string* find_variable(const std::string& name, const Place& place) {
+  std::optional<std::string> find_variable(const std::string& name, const Place& place) {
     const std::string* const value = VariableScope{&files_.variables}.find(name);
-    if (value != nullptr) reading_.budget.spend_bytes(value->size(), place);
-    reading_.secrets.note_use(name);
-    return value;
+    if (value == nullptr) return std::nullopt;
+    reading_.budget.spend_bytes(value->size(), place);
+    return reading_.use(name, *value);
   }
 
   void read_dependencies(Service& service) const {
@@ -162,8 +167,9 @@ class ServiceReader {
       one.require_keys("condition required restart");
       const Tree& condition = one["condition"];
       if (is_active(one.key)) {
-        service.depends_on.push_back(
-            {one.key, condition.is_null() ? "service_started" : condition.text(), one.place});
+        service.depends_on.push_back({one.key,
+                                      condition.is_null() ? "service_started" : condition.text(),
+                                      one.place, one["required"].boolean(true)});
       } else if (one["required"].boolean(true)) {
         one.place.refuse(
             fmt::format("depends_on: '{}' is no service of an active profile", one.key));
@@ -208,7 +214,8 @@ class ServiceReader {
                 .target = volume.key,
                 .content = "",
                 .is_read_only = volume["read_only"].boolean(false),
-                .place = volume.place};
+                .place = volume.place,
+                .options = volume[volume["type"].text()]};
     if (mount.type == "volume" && !mount.source.empty())
       declaration("volumes", mount.source, volume.place);
     return mount;
@@ -223,11 +230,13 @@ class ServiceReader {
                 .target = file.key,
                 .content = declared["content"].text(),
                 .is_read_only = true,
-                .place = file.place};
+                .place = file.place,
+                .options = file};
     reading_.budget.spend_bytes(mount.content.size(), file.place);
     if (const Tree& name = declared["environment"]; !name.is_null()) {
-      const std::string* const value = find_variable(name.text(), name.place);
-      if (value == nullptr) name.refuse(fmt::format("the variable {} is not set", name.text()));
+      if (key == "secrets") reading_.secrets.note_declaration(name.text());
+      const std::optional<std::string> value = find_variable(name.text(), name.place);
+      if (!value) name.refuse(fmt::format("the variable {} is not set", name.text()));
       mount.content = *value;
     } else if (declared["file"].is_null() && declared["content"].is_null()) {
       mount.type = "external";
@@ -242,7 +251,8 @@ class ServiceReader {
 
 Project read_once(const std::vector<std::filesystem::path>& files, Variables environment,
                   Reading& reading) {
-  for (auto& [name, value] : environment) value = reading.secrets.take(name, value);
+  for (auto& [name, value] : environment)
+    value = reading.take(name, value, /*has_private_origin=*/true);
   MergedFiles merged = merge_files(files, environment, reading);
   check_extension_keys(merged.tree);
   ServiceReader reader(merged, reading);
@@ -259,6 +269,8 @@ Project read_once(const std::vector<std::filesystem::path>& files, Variables env
   project.folder = merged.folder;
   project.keys = std::move(merged.tree);
   project.made_up_secrets = reading.secrets.made_up();
+  project.hidden_values = reading.private_values.hidden;
+  project.exposed_values = reading.private_values.exposed;
   project.lacks_env_file = reading.lacks_env_file;
   project.warnings = std::move(reading.warnings);
   return project;
@@ -273,13 +285,19 @@ Project read_project(const std::vector<std::filesystem::path>& files,
 }
 
 Project read_project_for_run(const std::vector<std::filesystem::path>& files,
-                             const Variables& environment, const Variables& stored) {
+                             const Variables& environment, const Variables& stored,
+                             SecretValues values) {
   Reading first{.secrets = SecretReplacements(stored)};
   Project project = read_once(files, environment, first);
   const Tree& lists = project.keys["x-seedbed"]["secrets"];
-  lists.require_keys("keep add");
-  if (!first.secrets.choose(lists["keep"].texts(), lists["add"].texts())) return project;
-  Reading second{.secrets = std::move(first.secrets)};
+  lists.require_keys("keep add public");
+  const bool uses_secrets = first.secrets.choose({.kept = lists["keep"].texts(),
+                                                  .added = lists["add"].texts(),
+                                                  .declared_public = lists["public"].texts(),
+                                                  .keeps_all = values == SecretValues::kReal});
+  if (!uses_secrets && first.private_values.uses() == 0) return project;
+  Reading second{.secrets = first.secrets,
+                 .private_values = {lists["public"].texts(), first.secrets.compose_texts()}};
   return read_once(files, environment, second);
 }
 

@@ -19,6 +19,7 @@ struct Dependency {
   std::string service;
   std::string condition;  // "service_started", "service_healthy" and so on
   Place place;
+  bool is_required = true;
   std::string role = {};  // of that service
 };
 
@@ -31,6 +32,8 @@ struct Mount {
   std::string content;
   bool is_read_only = false;
   Place place;
+  Tree options = {};       // a mapping that may have `mode`, `uid`, `gid`, `size` and `nocopy`
+  bool is_shared = false;  // see mark_shared_volumes()
 };
 
 struct Service {
@@ -50,6 +53,7 @@ struct Service {
   std::vector<std::string> aliases;   // further host names
   Tree keys;                          // all that the files say, in the form of long_syntax.h
   std::string role = {};              // the name of its role; see name_roles()
+  bool has_optional_health = false;   // only dependencies that are not required wait for it
 };
 
 struct Project {
@@ -60,6 +64,8 @@ struct Project {
   Warnings warnings;
   Variables made_up_secrets;    // see read_project_for_run()
   bool lacks_env_file = false;  // likewise
+  Variables hidden_values;      // see PrivateValues
+  Variables exposed_values;
 };
 
 // True if the name ends in .yaml or .yml.
@@ -67,11 +73,15 @@ inline bool is_compose_file(const std::filesystem::path& path) {
   return path.extension() == ".yaml" || path.extension() == ".yml";
 }
 
+// What programs get for secrets. For a real value, the scenario has a reference.
+enum class SecretValues { kMadeUp, kReal };
+
 // `files` is as for merge_files(). Throws ConfigError.
 Project read_project(const std::vector<std::filesystem::path>& files, const Variables& environment);
-// The same, but with made-up values in place of secrets (secret_replacements.h). The values that
+// The same, but with made-up values in place of secrets (secrets/). The values that
 // were `stored` with a reproducer are the defaults for unset variables and a missing env file.
 Project read_project_for_run(const std::vector<std::filesystem::path>& files,
-                             const Variables& environment, const Variables& stored = {});
+                             const Variables& environment, const Variables& stored = {},
+                             SecretValues values = SecretValues::kMadeUp);
 
 }  // namespace seedbed::compose_file

@@ -32,7 +32,8 @@ Variables with_env_files(const Variables& outer, Paths files, const fs::path& fo
   Variables variables;
   for (const fs::path& file : files) {
     const std::string text = read_text_file(file, place, reading.budget);
-    read_env_file({.text = text, .name = shown_path(file)}, {&outer}, variables, reading);
+    read_env_file({.text = text, .name = shown_path(file), .is_tracked = is_tracked_by_git(file)},
+                  {&outer}, variables, reading);
   }
   for (const auto& [name, value] : outer) {
     reading.budget.spend_bytes(name.size() + value.size(), place);
@@ -92,13 +93,13 @@ class ProjectReader {
     Tree merged(Tree::Kind::kMapping, named_at);
     for (auto& [folder, document] : documents) {
       resolve(document, base_);
+      for (const Tree& include : document["include"].as_list())
+        add_included(include, document, depth);
       Tree services(Tree::Kind::kMapping, document["services"].place);
       for (const Tree& service : document["services"].entries())
         services.set(service.key, extended(service, document, folder, 0));
       services.tag = document["services"].tag;
       if (!services.children().empty()) document.set("services", std::move(services));
-      for (const Tree& include : document["include"].as_list())
-        add_included(include, document, depth);
       merge(merged, std::move(document));
     }
     remove_reset_values(merged);
@@ -143,6 +144,7 @@ class ProjectReader {
     Tree result = extended(*parent, *source, base.folder, depth + 1);
     merge(result, service);
     result.place = service.place;
+    result.erase_if([](const Tree& entry) { return entry.key == "extends"; });
     return result;
   }
 
@@ -162,8 +164,7 @@ class ProjectReader {
         const auto value = variables.find(variable.key);
         if (!variable.is_null() || value == variables.end()) continue;
         reading_.budget.spend_bytes(value->second.size(), variable.place);
-        reading_.secrets.note_use(value->first);
-        list->set(value->first, Tree(value->second, variable.place));
+        list->set(value->first, Tree(reading_.use(value->first, value->second), variable.place));
       }
     }
   }

@@ -24,8 +24,9 @@ struct RoleDraft {
   bool is_known_image = false;
   bool is_stand_in = false;           // the server of a known image, and not one of its tools
   std::string ignored_build_steps{};  // of its Dockerfile, in words
-  // Set if the service runs in its image: the list `mount` of options.service.
-  std::optional<Tree> mounts_of_image{};
+  bool runs_in_image = false;
+  bool lacks_program = false;  // the host does, for its command or its health check
+  Tree options{Tree::Kind::kMapping, service.keys.place};  // further fields of options.service
 };
 
 // The way from the folder `start` to `target`, so that a project can be moved. It is absolute if

@@ -52,9 +52,10 @@ Tree run_in_image(RoleDraft& role, const std::string& image, Warnings& warnings)
   for (const char* key : {"working_dir", "user"}) {
     if (!service.keys[key].text().empty()) fields.set(key, service.keys[key].text());
   }
-  role.mounts_of_image.emplace();
+  for (const Tree& group : service.keys["group_add"].as_list())
+    fields.entry("group_add").append(group);
+  role.runs_in_image = true;
   add_mounts(role, warnings);
-  if (!role.mounts_of_image->is_null()) fields.set("mount", *role.mounts_of_image);
   return fields;
 }
 

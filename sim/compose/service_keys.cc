@@ -9,7 +9,8 @@ namespace {
 
 constexpr std::string_view kHonouredKeys =
     "build command configs container_name depends_on deploy entrypoint env_file environment "
-    "extends healthcheck hostname image links networks profiles restart scale secrets "
+    "extends extra_hosts group_add healthcheck hostname image init links networks profiles "
+    "read_only restart scale secrets "
     "stop_grace_period stop_signal tmpfs user volumes working_dir";
 constexpr std::string_view kIgnoredKeys =
     "annotations attach develop expose label_file labels logging platform ports pull_policy "
@@ -17,9 +18,9 @@ constexpr std::string_view kIgnoredKeys =
 constexpr std::string_view kKeysWithWarning =
     "blkio_config cap_add cap_drop cgroup cgroup_parent cpu_count cpu_percent cpu_period cpu_quota "
     "cpu_rt_period cpu_rt_runtime cpu_shares cpus cpuset credential_spec device_cgroup_rules "
-    "devices dns dns_opt dns_search domainname external_links extra_hosts gpus group_add init "
+    "devices dns dns_opt dns_search domainname external_links gpus "
     "isolation mac_address mem_limit mem_reservation mem_swappiness memswap_limit oom_kill_disable "
-    "oom_score_adj pids_limit pre_stop privileged read_only runtime security_opt shm_size "
+    "oom_score_adj pids_limit pre_stop privileged runtime security_opt shm_size "
     "stdin_open storage_opt sysctls tty ulimits use_api_socket "
     "userns_mode uts";
 // Without one of these, the services would do other work, or not find each other.

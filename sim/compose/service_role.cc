@@ -1,6 +1,7 @@
 #include "sim/compose/service_role.h"
 
 #include <fmt/format.h>
+#include <grp.h>
 
 #include <algorithm>
 #include <map>
@@ -26,15 +27,10 @@ bool is_decimal(std::string_view text) {
   return !text.empty() && text.find_first_not_of("0123456789") == std::string_view::npos;
 }
 
-std::filesystem::path directory_of(const Service& service, const std::filesystem::path& project,
-                                   Warnings& warnings) {
+std::filesystem::path directory_of(const Service& service, const std::filesystem::path& project) {
   if (const Tree& own = service.keys["x-seedbed"]["directory"]; !own.is_null())
     return project / own.text();
-  const Tree& working_dir = service.keys["working_dir"];
-  if (!working_dir.is_null()) {
-    if (const auto bound = bound_path(service, working_dir.text())) return *bound;
-    warn_of_difference(working_dir.place, "a working_dir outside of a bind mount", warnings);
-  }
+  if (const auto bound = bound_path(service, service.keys["working_dir"].text())) return *bound;
   if (service.build_context.empty()) return project;
   if (!service.build_context.starts_with('/'))
     service.keys["build"].refuse(
@@ -137,6 +133,28 @@ void add_user(const RoleDraft& role, Tree& options, Warnings& warnings) {
   if (ids.size() == 2) fields.set("group", ids.back());
 }
 
+void add_groups(RoleDraft& role, Warnings& warnings) {
+  for (const Tree& group : role.service.keys["group_add"].as_list()) {
+    const struct group* const of_host = getgrnam(group.text().c_str());
+    if (is_decimal(group.text()) || of_host != nullptr) {
+      role.options.entry("group_add")
+          .append(
+              {of_host == nullptr ? group.text() : std::to_string(of_host->gr_gid), group.place});
+    } else {
+      warn_of_difference(group.place, "the group " + group.text(), warnings);
+    }
+  }
+}
+
+// The image is better than the command of its Dockerfile on the host, if it can be built.
+bool needs_image(const RoleDraft& role, const RoleContext& context) {
+  if (role.command.empty() || role.command.front().starts_with('-')) return true;
+  const bool has_own_command =
+      role.is_known_image || role.service.entrypoint || role.service.command;
+  return (role.lacks_program || !has_own_command) && could_use_image(role.service) &&
+         context.has_engine && context.has_engine();
+}
+
 // `image` is a path from the project's folder, "docker://NAME", or empty for the service's own.
 void add_role_in_image(const Service& service, std::string image, const RoleContext& context,
                        Tree& scenario, Warnings& warnings) {
@@ -147,17 +165,18 @@ void add_role_in_image(const Service& service, std::string image, const RoleCont
   RoleDraft role{.service = service, .directory = context.scenario};
   Tree options = service_options(service);
   merge(options, run_in_image(role, image, warnings));
+  merge(options, role.options);
   add_stop_options(role, options);
-  options.set("container", container_options(role, context.whole));
+  options.set("container", container_options(role, context.whole, warnings));
   scenario.entry("role").append(role_fields(role, context));
   scenario.entry("options").entry("service").append(std::move(options));
 }
 
-// Returns the start period. Adds and returns nothing if only the image knows the program.
+// Returns the start period. Adds and returns nothing if the service needs its image.
 std::optional<int64_t> add_role_of_host(const Service& service, const RoleContext& context,
                                         Tree& scenario, Warnings& warnings) {
   const size_t earlier_warnings = warnings.size();
-  RoleDraft role{.service = service, .directory = directory_of(service, context.project, warnings)};
+  RoleDraft role{.service = service, .directory = directory_of(service, context.project)};
   if (std::error_code ignored; !is_directory(role.directory, ignored))
     service.keys.refuse(fmt::format("there is no folder {}", role.directory.string()));
   role.command = service.entrypoint.value_or(Words());
@@ -165,18 +184,24 @@ std::optional<int64_t> add_role_of_host(const Service& service, const RoleContex
   apply_dockerfile(role);
   if (service.keys["x-seedbed"]["command"].is_null()) {
     stand_in_for_known_image(role, warnings);
-    if (role.command.empty() || role.command.front().starts_with('-')) {
+    if (needs_image(role, context)) {
       warnings.resize(earlier_warnings);  // they are about a program of the host
       return std::nullopt;
     }
   }
+  if (const Tree& folder = service.keys["working_dir"];
+      !folder.is_null() && role.options["working_dir"].is_null() &&
+      !bound_path(service, folder.text()) && service.keys["x-seedbed"]["directory"].is_null())
+    warn_of_difference(folder.place, "a working_dir outside of a bind mount", warnings);
   add_mounts(role, warnings);
+  add_groups(role, warnings);
   scenario.entry("role").append(role_fields(role, context));
   Tree& options = scenario.entry("options");
   Tree& own = options.entry("service").append(service_options(service));
+  merge(own, role.options);
   own.set("stands_in_for", service.image.empty() ? "its build" : service.image);
   add_stop_options(role, own);
-  own.set("container", container_options(role, context.whole));
+  own.set("container", container_options(role, context.whole, warnings));
   if (!role.ignored_build_steps.empty())
     own.entry("not_simulated").append({role.ignored_build_steps, own.place});
   add_user(role, options, warnings);

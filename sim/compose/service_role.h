@@ -2,6 +2,7 @@
 #pragma once
 
 #include <filesystem>
+#include <functional>
 #include <string>
 
 #include "sim/compose/project.h"
@@ -17,8 +18,9 @@ void name_roles(std::vector<Service>& services);
 struct RoleContext {
   const Project* whole = nullptr;  // null for a service that belongs to no Compose file
   std::filesystem::path project;
-  std::filesystem::path scenario;  // from which the paths in the scenario count
-  bool prefers_images = false;     // to the programs of the host
+  std::filesystem::path scenario;              // from which the paths in the scenario count
+  bool prefers_images = false;                 // to the programs of the host
+  std::function<bool()> has_engine = nullptr;  // see ImageChoice
 };
 
 // Adds to `role` and `options` in `scenario`. Returns the start period of the service's health

@@ -85,6 +85,18 @@ void inherit_build(Service& service, const Project& project) {
   }
 }
 
+bool has_optional_health(const Service& service, const std::vector<Service>& all) {
+  bool is_awaited = false;
+  for (const Service& other : all) {
+    for (const Dependency& dependency : other.depends_on) {
+      if (dependency.service != service.name) continue;
+      if (dependency.is_required) return false;
+      is_awaited |= dependency.condition == "service_healthy";
+    }
+  }
+  return is_awaited;
+}
+
 // The services that have nodes, without their dependencies on the others.
 std::vector<Service> running_services(const Project& project) {
   std::vector<Service> services = project.services;
@@ -95,6 +107,9 @@ std::vector<Service> running_services(const Project& project) {
       return std::ranges::count(services, dependency.service, &Service::name) == 0;
     });
   }
+  for (Service& service : services)
+    service.has_optional_health = has_optional_health(service, services);
+  mark_shared_volumes(services);
   name_roles(services);
   return services;
 }
@@ -133,7 +148,7 @@ void check_networks(const std::vector<Service>& services, Warnings& warnings) {
   }
 }
 
-// Each node begins with an empty volume of its own.
+// Each run begins with new volumes.
 void check_volume_declarations(const Project& project, Warnings& warnings) {
   for (const Tree& volume : project.keys["volumes"].entries()) {
     for (const Tree& entry : volume.entries()) {
@@ -254,15 +269,17 @@ std::vector<std::string> default_faults_of(const Project& project) {
 }
 
 Tree translate(const Project& project, const std::filesystem::path& folder, Warnings& warnings,
-               Settings settings) {
+               Settings settings, const ImageChoice& images) {
   const std::vector<Service> services = running_services(project);
   if (services.empty()) project.keys["services"].refuse("none has a replica");
   Tree scenario(Tree::Kind::kMapping, project.keys["services"].place);
   scenario.set("protocol", "servers");
-  const RoleContext context{.whole = &project,
-                            .project = project.folder,
-                            .scenario = folder,
-                            .prefers_images = project.keys["x-seedbed"]["images"].boolean(false)};
+  const RoleContext context{
+      .whole = &project,
+      .project = project.folder,
+      .scenario = folder,
+      .prefers_images = project.keys["x-seedbed"]["images"].boolean(false) || images.prefers_images,
+      .has_engine = images.has_engine};
   int64_t start_periods_ms = 0;  // a sum, since one service may wait for another
   for (const Service& service : services)
     start_periods_ms += add_role(service, context, scenario, warnings);

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <filesystem>
+#include <functional>
 #include <span>
 #include <string>
 #include <vector>
@@ -14,9 +15,15 @@ namespace seedbed::compose_file {
 // "limits.progress_ms=5000".
 using Settings = std::span<const std::string>;
 
+struct ImageChoice {
+  bool prefers_images = false;  // as `images: true` does
+  // True if Docker or Podman answers. It is called only if that matters. Empty: none does.
+  std::function<bool()> has_engine = nullptr;
+};
+
 // The scenario's paths count from `folder`. Throws ConfigError.
 Tree translate(const Project& project, const std::filesystem::path& folder, Warnings& warnings,
-               Settings settings = {});
+               Settings settings = {}, const ImageChoice& images = {});
 
 // The names of the faults that translate() adds, because the project names none.
 std::vector<std::string> default_faults_of(const Project& project);

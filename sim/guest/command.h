@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 
+#include "sim/guest/root/command_purpose.h"
 #include "sim/guest/stream.h"
 
 namespace seedbed::guest {
@@ -31,6 +32,7 @@ struct Command {
   // If it continues a template: the call with which that ends, such as "openat of /data".
   std::string template_end = {};
   std::string directory = {};  // in which it has started
+  CommandPurpose purpose = CommandPurpose::kOfNode;
 };
 
 // "exited with status 1", or "was killed by signal 11 (Segmentation fault)".

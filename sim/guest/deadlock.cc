@@ -92,7 +92,8 @@ std::string awaited_futex(const Kernel& kernel, const Thread& waiter) {
   if (const Thread* joined = joined_thread(kernel, waiter))
     return "the end of " + title_in_dump(*joined);
   const int id = owner_of_awaited_mutex(waiter);
-  if (id < kernel.options.first_process_id || id >= kernel.next_id)
+  const bool is_main = id == kInitProcess && kernel.has_own_init();
+  if (!is_main && (id < kernel.options.first_process_id || id >= kernel.next_id))
     return fmt::format("the futex {:#x}", waiter.futex->address);
   const Thread* owner = kernel.find_thread(id);
   return fmt::format("the mutex {:#x}, held by {}", waiter.futex->address,

@@ -129,12 +129,6 @@ FileTree::~FileTree() {
   if (!folder_.empty() && SavedFiles::active() == nullptr) fs::remove_all(folder_, ignored);
 }
 
-void FileTree::set_root(std::shared_ptr<const RootFiles> root) {
-  own_root_ = std::move(root);
-  shared_.clear();
-  closed_ = nullptr;
-}
-
 void FileTree::close(std::shared_ptr<const ClosedEnvironment> closed) {
   closed_ = std::move(closed);
   for (std::string& path : shared_) path = shown(path);
@@ -146,13 +140,19 @@ std::string FileTree::shown(std::string text) const {
 
 // What lies under the node's own entry at `path`.
 Location FileTree::unchanged(std::string path) const {
-  if (closed_ != nullptr) {
-    const bool is_in_shared_path = is_shared(path);
-    return on_closed_host(*closed_, std::move(path), is_in_shared_path);
-  }
-  if (own_root_ == nullptr) return on_host({.path = std::move(path)});
-  Location location = own_root_->find(std::move(path));
-  return location.packed != nullptr || location.source.empty() ? location : on_host(location);
+  const bool is_in_shared_path = is_shared(path);
+  if (own_root_ != nullptr && (!is_in_shared_path || own_root_->mount_around(path) != nullptr))
+    return own_root_->find(path);
+  if (closed_ != nullptr) return on_closed_host(*closed_, std::move(path), is_in_shared_path);
+  return on_host({.path = std::move(path)});
+}
+
+bool FileTree::has_unchanged(const std::string& path) const {
+  if (own_root_ != nullptr) return own_root_->find(path).exists();
+  const bool is_moved =
+      closed_ != nullptr && is_within(path, std::string(ClosedEnvironment::kRoot));
+  const std::string source = is_moved ? closed_->on_host(path) : path;
+  return !source.empty() && type_on_host(source) != 0;
 }
 
 bool FileTree::is_shared(const std::string& path) const {
@@ -162,14 +162,25 @@ bool FileTree::is_shared(const std::string& path) const {
 
 std::string FileTree::any_private_file() const {
   for (const auto& [path, inode] : entries_) {
+    if (own_root_ != nullptr && own_root_->mounts().contains(path)) continue;
     if (inode != nullptr && S_ISREG(inode->mode) && inode->cached == nullptr) return path;
   }
   return "";
 }
 
+const std::shared_ptr<Inode>* FileTree::entry_at(const std::string& path) const {
+  if (const auto entry = entries_.find(path); entry != entries_.end()) return &entry->second;
+  return common_disk_ == nullptr ? nullptr : common_disk_->entry_at(path_on_disk(path));
+}
+
 std::shared_ptr<Inode> FileTree::inode_at(const std::string& path) const {
-  const auto entry = entries_.find(path);
-  return entry == entries_.end() ? nullptr : entry->second;
+  const std::shared_ptr<Inode>* const entry = entry_at(path);
+  return entry == nullptr ? nullptr : *entry;
+}
+
+Location FileTree::own_file_at(const std::string& path) const {
+  const std::shared_ptr<Inode> inode = inode_at(path);
+  return inode == nullptr ? Location{.path = path} : with_inode(path, inode);
 }
 
 FileId FileTree::id_at(const std::string& path) const {
@@ -182,7 +193,7 @@ uint64_t FileTree::inode_number_at(const std::string& path) const {
 }
 
 Location FileTree::root() const {
-  return current(own_root_ != nullptr ? unchanged("/") : Location{"/", S_IFDIR | 0755});
+  return current(is_in_image() ? unchanged("/") : Location{"/", S_IFDIR | 0755});
 }
 
 Location FileTree::parent_of(const Location& file) const {
@@ -200,7 +211,9 @@ Location FileTree::current(const Location& file) const {
   const std::shared_ptr<Inode> inode = file.inode != nullptr ? file.inode : copy_of(file.path);
   if (inode == nullptr) return file;
   const bool has_moved = !inode->path.empty() && inode_at(file.path) != inode;
-  return with_inode(has_moved ? inode->path : file.path, inode);
+  if (!has_moved) return with_inode(file.path, inode);
+  const bool is_common = common_disk_ != nullptr && inode->cached != nullptr;
+  return with_inode(is_common ? path_of_disk_file(inode->path) : inode->path, inode);
 }
 
 Location FileTree::look_up(const Location& parent, const std::string& name,
@@ -210,16 +223,18 @@ Location FileTree::look_up(const Location& parent, const std::string& name,
   if (walker.find_virtual) {
     if (std::optional<Location> found = walker.find_virtual(path)) return std::move(*found);
   }
-  const auto entry = entries_.find(path);
-  if (entry == entries_.end() && parent.shows_host()) return unchanged(std::move(path));
-  if (entry == entries_.end() || entry->second == nullptr) return {.path = std::move(path)};
-  return with_inode(std::move(path), entry->second);
+  const std::shared_ptr<Inode>* const entry = entry_at(path);
+  if (entry != nullptr && *entry != nullptr) return with_inode(std::move(path), *entry);
+  const bool is_unchanged =
+      entry == nullptr &&
+      (parent.shows_host() || (own_root_ != nullptr && own_root_->leads_to_mount(path)));
+  return is_unchanged ? unchanged(std::move(path)) : Location{.path = std::move(path)};
 }
 
 bool FileTree::may_differ_from_host(const std::string& path) const {
-  const auto entry = entries_.find(path);
-  if (entry == entries_.end()) return is_shared(path);
-  return entry->second == nullptr || !entry->second->shows_host || entry->second->cached != nullptr;
+  const std::shared_ptr<Inode>* const entry = entry_at(path);
+  if (entry == nullptr) return is_shared(path);
+  return *entry == nullptr || !(*entry)->shows_host || (*entry)->cached != nullptr;
 }
 
 bool FileTree::has_own_names_in(const std::string& directory) const {
@@ -267,15 +282,22 @@ std::map<std::string, mode_t> FileTree::list(const Location& directory) const {
   std::map<std::string, mode_t> listing;
   for (const std::string& name : directory.names) listing[name] = 0;
   if (directory.is_virtual) return listing;
-  const Location lower =
-      own_root_ == nullptr ? Location{.source = directory.path} : own_root_->find(directory.path);
-  if (directory.shows_host() && closed_ != nullptr) {
-    list_on_closed_host(*closed_, directory.path, listing);
-  } else if (directory.shows_host() && !lower.source.empty()) {
-    list_on_host(lower.source, listing);
+  if (own_root_ != nullptr) {
+    directory.shows_host() ? own_root_->list(directory.path, listing)
+                           : own_root_->list_mounts(directory.path, listing);
+  } else if (directory.shows_host()) {
+    closed_ != nullptr ? list_on_closed_host(*closed_, directory.path, listing)
+                       : list_on_host(directory.path, listing);
   }
-  if (directory.shows_host() && own_root_ != nullptr) own_root_->list(lower, listing);
-  const std::string prefix = below(directory.path);
+  if (common_disk_ != nullptr && is_on_disk(directory.path))
+    common_disk_->list_entries(path_on_disk(directory.path), listing);
+  list_entries(directory.path, listing);
+  return listing;
+}
+
+void FileTree::list_entries(const std::string& directory,
+                            std::map<std::string, mode_t>& listing) const {
+  const std::string prefix = below(directory);
   for (auto entry = entries_.lower_bound(prefix);
        entry != entries_.end() && entry->first.starts_with(prefix); ++entry) {
     const std::string name = entry->first.substr(prefix.size());
@@ -283,7 +305,6 @@ std::map<std::string, mode_t> FileTree::list(const Location& directory) const {
     listing.erase(name);
     if (entry->second != nullptr) listing[name] = entry->second->mode & S_IFMT;
   }
-  return listing;
 }
 
 std::string FileTree::new_content() {
@@ -311,11 +332,7 @@ void FileTree::set_entry(const std::string& path, std::shared_ptr<Inode> inode) 
   if (inode != nullptr && inode->links++ == 0) inode->path = path;
   if (entry != nullptr) --entry->links;
   entry = std::move(inode);
-  if (entry != nullptr) return;
-  Location lower = own_root_ == nullptr ? Location{.source = path} : own_root_->find(path);
-  if (closed_ != nullptr && is_within(path, std::string(ClosedEnvironment::kRoot)))
-    lower.source = closed_->on_host(path);
-  if (lower.packed == nullptr && (lower.source.empty() || type_on_host(lower.source) == 0))
+  if (entry == nullptr && !is_common_disk_ && !has_unchanged(path))
     entries_.erase(path);  // there is nothing to hide
 }
 
@@ -393,8 +410,12 @@ void FileTree::rename(const Location& from, const Location& to) {
 }
 
 void FileTree::copy_to(const std::string& folder, const std::string& start) const {
-  for (const auto& [path, inode] : entries_) {
-    if (inode == nullptr || inode->shows_host) continue;
+  auto all = entries_;
+  if (common_disk_ != nullptr) {
+    for (const auto& [path, inode] : common_disk_->entries_) all[path_of_disk_file(path)] = inode;
+  }
+  for (const auto& [path, inode] : all) {
+    if (path.empty() || inode == nullptr || inode->shows_host) continue;
     const fs::path copy = path.starts_with(below(start))
                               ? below(folder) + path.substr(below(start).size())
                               : below(folder) + "_root" + path;

@@ -129,10 +129,27 @@ class FileTree {
   FileTree(const FileTree&) = delete;
   FileTree& operator=(const FileTree&) = delete;
 
-  // Puts `root` in the place of the host's files, before the tree is used. No path is then shared.
+  // Puts `root` in the place of the host's files, before the tree is used. In an image, no path is
+  // shared.
   void set_root(std::shared_ptr<const RootFiles> root);
-  const RootFiles* own_root() const { return own_root_.get(); }
-  // Shows the project at its fixed path, before the tree is used. A root of its own overrides that.
+  const RootFiles* root_files() const { return own_root_.get(); }
+  bool is_in_image() const;
+  bool is_read_only(const std::string& path) const;
+
+  // By the canonical path of each folder that lies on the disk, its path there. The two differ only
+  // if several nodes use the disk. `disk` then has the names of its files, and is otherwise null.
+  using DiskFolders = std::map<std::string, std::string>;
+  void set_disk_folders(DiskFolders folders, std::shared_ptr<FileTree> disk);
+  const DiskFolders& disk_folders() const { return disk_folders_; }
+  // Empty if `path` does not lie on the disk.
+  std::string path_on_disk(const std::string& path) const;
+  bool is_on_disk(const std::string& path) const { return !path_on_disk(path).empty(); }
+  // Null unless other nodes use the same disk.
+  FileTree* common_disk() const { return common_disk_.get(); }
+  // Makes this the tree of such a disk. It cannot tell what lies under its names.
+  void become_common_disk() { is_common_disk_ = true; }
+
+  // Shows the project at its fixed path, before the tree is used. An image overrides that.
   void close(std::shared_ptr<const ClosedEnvironment> closed);
   const std::shared_ptr<const ClosedEnvironment>& closed() const { return closed_; }
   // `text` with the paths that programs see in place of the host's.
@@ -144,6 +161,8 @@ class FileTree {
   Location parent_of(const Location& file) const;
   // What has become of a file that was opened earlier: it may have another name or mode, or a copy.
   Location current(const Location& file) const;
+  // What the node has created or changed at a canonical `path`; absent if nothing.
+  Location own_file_at(const std::string& path) const;
   // The inode that has replaced the host's file at `origin`; null if there is none.
   std::shared_ptr<Inode> copy_of(const std::string& origin) const;
   // Of the file at a canonical `path`, which must exist. Neither asks the host.
@@ -161,6 +180,8 @@ class FileTree {
 
   OutsideData& outside_data() { return outside_data_; }
   LockTable& locks_of(FileId file) {
+    if (file.device == FileId::Device::kDisk && common_disk_ != nullptr)
+      return common_disk_->locks_;
     return file.device == FileId::Device::kShared ? *shared_locks_ : locks_;
   }
 
@@ -183,6 +204,8 @@ class FileTree {
   void hide(const std::string& path) { set_entry(path, nullptr); }
   // Drops all entries below `directory`.
   void forget_below(const std::string& directory);
+  // Drops the entries of the mount at `target`, but not those of mounts below it.
+  void empty_mount(const std::string& target);
   void forget(const std::string& path) { entries_.erase(path); }
   // Creates the host's file of an inode that has none yet.
   void provide_content(Inode& inode);
@@ -199,7 +222,13 @@ class FileTree {
   }
 
  private:
+  // Null if there is no entry.
+  const std::shared_ptr<Inode>* entry_at(const std::string& path) const;
   std::shared_ptr<Inode> inode_at(const std::string& path) const;
+  // The inverse of path_on_disk().
+  std::string path_of_disk_file(const std::string& on_disk) const;
+  void list_entries(const std::string& directory, std::map<std::string, mode_t>& listing) const;
+  bool has_unchanged(const std::string& path) const;
   Location root() const;
   Location unchanged(std::string path) const;
   Location look_up(const Location& parent, const std::string& name, const PathWalker& walker) const;
@@ -218,6 +247,9 @@ class FileTree {
   OutsideData outside_data_;
   LockTable locks_;
   std::shared_ptr<LockTable> shared_locks_;
+  DiskFolders disk_folders_;
+  std::shared_ptr<FileTree> common_disk_;
+  bool is_common_disk_ = false;
 };
 
 // True if `path` is `folder` or lies below it.

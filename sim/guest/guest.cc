@@ -115,17 +115,21 @@ Guest::~Guest() {
   release_supervisor();
 }
 
-std::shared_ptr<Command> Guest::start(const ChildCommand& line, Port& port, Start how) {
+std::shared_ptr<Command> Guest::start(const ChildCommand& line, Port& port, Start how,
+                                      CommandPurpose purpose) {
   const ChildDoor door;
   kernel_->port = &port;
   kernel_->synchronize_clock();
   std::erase_if(kernel_->commands, [](const auto& command) { return command->has_ended(); });
-  auto command = std::make_shared<Command>();
+  auto command = std::make_shared<Command>(Command{.purpose = purpose});
+  const bool is_main = purpose == CommandPurpose::kMain;
+  if (is_main) kernel_->sweep();  // frees the id 1
   if (how == Start::kWithTemplate) {
     options().restart_template->start(*kernel_, line, command);
   } else {
     start_command(*kernel_, line, command);
   }
+  if (is_main) kernel_->main_process = command->first_process;
   return kernel_->commands.emplace_back(std::move(command));
 }
 
@@ -177,6 +181,8 @@ std::optional<Duration> Guest::run(Port& port, Until until) {
 Duration Guest::now() const { return kernel_->now() - kernel_->options.uptime_offset; }
 void Guest::skip_to(Duration time) { kernel_->advance_clock(std::max(time, now()) - now()); }
 uint64_t Guest::calls() const { return kernel_->calls; }
+
+uint64_t Guest::activity() const { return kernel_->calls + kernel_->progress_without_call; }
 
 void Guest::watch_for_lock_cycles() { kernel_->options.finds_lock_cycles = true; }
 bool Guest::is_stuck() const { return is_idle_ && !may_be_woken(*kernel_); }

@@ -27,6 +27,7 @@
 #include "sim/guest/credentials.h"
 #include "sim/guest/epoch.h"
 #include "sim/guest/port.h"
+#include "sim/guest/root/command_purpose.h"
 
 namespace seedbed::guest {
 
@@ -39,6 +40,13 @@ struct Kernel;
 namespace net {
 class NetworkStack;
 }
+
+// What has the process id 1.
+enum class ProcessOne {
+  kPlaceholder,  // it runs no program, and reaps all orphans
+  kDockerInit,   // the same, but it hands its signals and its output to the main process
+  kMainProcess,  // as in a container
+};
 
 struct GuestOptions {
   const std::string& shown_name() const { return host_name.empty() ? name : host_name; }
@@ -62,9 +70,10 @@ struct GuestOptions {
   Duration wall_time_at_start = kWallTimeAtStart;
   bool finds_lock_cycles = false;  // run() throws Deadlock (deadlock.h)
   Duration min_sleep{};            // see Wait::slack
-  ProgramRules rules = kSecondRules;
+  ProgramRules rules = kThirdRules;
   // The same for all incarnations of the machine; may be null.
   std::shared_ptr<RestartTemplate> restart_template = nullptr;
+  ProcessOne process_one = ProcessOne::kPlaceholder;
 };
 
 // The constructor and run() throw ChildFailure if the program dies or exceeds a limit.
@@ -84,8 +93,10 @@ class Guest {
     kWithTemplate,  // continues GuestOptions::restart_template, or else makes it
   };
   // Starts a command beside those that run already (command.h); it runs with the next run(). The
-  // end of a command is no failure. Throws ChildFailure if it cannot be started.
-  std::shared_ptr<Command> start(const ChildCommand& line, Port& port, Start how = Start::kAfresh);
+  // end of a command is no failure. Throws ChildFailure if it cannot be started. Only one main
+  // command may run at a time.
+  std::shared_ptr<Command> start(const ChildCommand& line, Port& port, Start how = Start::kAfresh,
+                                 CommandPurpose purpose = CommandPurpose::kOfNode);
   enum class Receivers { kAll, kFirstProcess };
   // Sends a signal to the processes of `command`.
   void send_signal(const Command& command, int number, Receivers receivers = Receivers::kAll);
@@ -103,6 +114,8 @@ class Guest {
   // Moves the program's clock forward to `time`, without waiting for the Port's.
   void skip_to(Duration time);
   uint64_t calls() const;
+  // Grows whenever the programs do something for which those of another Guest may wait.
+  uint64_t activity() const;
 
   // Sets GuestOptions::finds_lock_cycles.
   void watch_for_lock_cycles();

@@ -16,6 +16,7 @@
 #include "sim/child/host/closed_environment.h"
 #include "sim/child/secrets/secrets.h"
 #include "sim/child/variables.h"
+#include "sim/core/check.h"
 #include "sim/guest/calls/execve.h"
 #include "sim/guest/environment.h"
 #include "sim/guest/processor/queries.h"
@@ -160,12 +161,15 @@ void reset_after_exec(Kernel& kernel, Thread& thread, const Image& image) {
 
 Process& add_first_process(Kernel& kernel, const std::shared_ptr<Command>& command, pid_t host_id,
                            const std::string& directory) {
-  const int id = command->first_process = kernel.next_id++;
+  const bool is_init = command->purpose == CommandPurpose::kMain && kernel.has_own_init();
+  CHECK(!is_init || kernel.find_process(kInitProcess) == nullptr);
+  const int id = command->first_process = is_init ? kInitProcess : kernel.next_id++;
   command->processes = 1;
   command->directory = directory;
   Process& process = *kernel.processes.emplace_back(
       std::make_unique<Process>(Process{.id = id,
                                         .host_id = host_id,
+                                        .parent = kernel.outside_parent(),
                                         .group = id,
                                         .session = id,
                                         .credentials = kernel.options.credentials,
@@ -191,7 +195,7 @@ void execute_in_tree(Kernel& kernel, Thread& thread, const Launch& how) {
   const int64_t result = execute_first_program({kernel, thread, thread.tracee.registers().call()},
                                                name, variables["PATH"]);
   if (result == 0) return;
-  if (kernel.options.files->own_root() == nullptr)
+  if (!kernel.options.files->is_in_image())
     throw std::system_error(static_cast<int>(-result), std::generic_category());
   throw ChildFailure(fmt::format(
       "could not be started in its image: {}",
@@ -207,7 +211,7 @@ std::vector<std::string> environment_of(Kernel& kernel, const ChildCommand& line
   // runs while another is stalled.
   const int go_processors = kernel.port->stall_plan().kinds == 0 ? 1 : kernel.options.processors;
   std::optional<std::vector<std::string>> base;
-  if (files.own_root() != nullptr) base = files.own_root()->environment;
+  if (files.is_in_image()) base = files.root_files()->environment;
   std::vector<std::string> changes = line.environment;
   if (files.closed() != nullptr) {
     base = files.closed()->variables_for(line);
@@ -275,13 +279,16 @@ void start_command(Kernel& kernel, const ChildCommand& line,
   try {
     if (how.arguments.empty()) throw std::system_error(ENOENT, std::generic_category());
     const FileTree& files = *kernel.options.files;
-    const RootFiles* const root = files.own_root();
+    const RootFiles* const root = files.root_files();
     const PackedHost* const packed = PackedHost::active();
-    how.directory = root == nullptr ? start_directory(line) : "/";
+    how.directory = files.is_in_image() ? "/" : start_directory(line);
+    const bool starts_on_host =
+        root == nullptr || root->start_directory.empty() ||
+        (!root->has_image() && command->purpose == CommandPurpose::kOfScenario);
     const std::string directory =
-        root == nullptr ? files.shown(how.directory) : root->start_directory;
+        starts_on_host ? files.shown(how.directory) : root->start_directory;
     for (std::string& word : how.arguments) word = revealed(files.shown(word));
-    if (root == nullptr)
+    if (!files.is_in_image())
       how.executable = find_on_path(how.arguments.front(), how.directory, line.environment);
     how.environment = environment_of(kernel, line, directory);
     if (packed != nullptr) how.directory = packed->program_folder;

@@ -36,7 +36,7 @@ void notify_parent(Kernel& kernel, Process& child) {
   if (parent == nullptr || child.exit_signal == 0) return;
   const SignalAction& action = parent->actions[SIGCHLD];
   if (is_ignored_explicitly(action) || (action.flags & SA_NOCLDWAIT) != 0)
-    child.parent = kInitProcess;
+    child.parent = kernel.outside_parent();
   siginfo_t info = signal_of_child(child, *child.status);
   info.si_signo = child.exit_signal;
   send_signal(kernel, *parent, info);
@@ -47,7 +47,8 @@ int reaper_after(const Kernel& kernel, const Process& ended) {
   const Process* ancestor = kernel.find_process(ended.parent);
   while (ancestor != nullptr && (ancestor->status || !ancestor->is_subreaper))
     ancestor = kernel.find_process(ancestor->parent);
-  return ancestor == nullptr ? kInitProcess : ancestor->id;
+  if (ancestor == nullptr) ancestor = kernel.find_process(kInitProcess);
+  return ancestor == nullptr || ancestor->status ? kernel.outside_parent() : ancestor->id;
 }
 
 void hand_over_children(Kernel& kernel, const Process& ended) {
@@ -201,6 +202,7 @@ void Kernel::end_process(Process& process, int status) {
   kill_on_host(process, own_threads);
   for (Thread* thread : own_threads) finish_thread(*thread);
   process.status = status;
+  ++progress_without_call;
   process.descriptors.close_all();
   process.segments.clear();
   process.alarm.reset();
@@ -219,7 +221,7 @@ void Kernel::sweep() {
   if (current != nullptr && current->state == Thread::State::kFinished) current = nullptr;
   std::erase_if(threads, [](const auto& one) { return one->state == Thread::State::kFinished; });
   std::erase_if(processes,
-                [](const auto& one) { return one->status && one->parent == kInitProcess; });
+                [this](const auto& one) { return one->status && one->parent == outside_parent(); });
 }
 
 }  // namespace seedbed::guest

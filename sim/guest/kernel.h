@@ -50,7 +50,7 @@ inline constexpr uint64_t kMachineMemoryBytes = uint64_t{1536} << 20;
 inline constexpr rlim_t kMaxOpenFiles = 1 << 20;  // fs.nr_open
 inline constexpr size_t kMaxThreads = 10'000;
 inline constexpr size_t kMaxThreadNameBytes = 15;
-// The parent of commands and orphans. It runs no program, and has no Process.
+// The parent of orphans. It has a Process only with ProcessOne::kMainProcess.
 inline constexpr int kInitProcess = 1;
 
 // The result of a system call, which is a negative errno on failure. Nothing if the call has none
@@ -294,6 +294,13 @@ struct Kernel {
 
   // --- Processes and threads ---
 
+  bool has_own_init() const { return options.process_one == ProcessOne::kMainProcess; }
+  // The parent of commands, and of the processes for which no program will wait.
+  int outside_parent() const { return has_own_init() ? 0 : kInitProcess; }
+  // The main process, if process 1 only stands before it. Otherwise null.
+  Process* process_behind_init() const {
+    return options.process_one == ProcessOne::kDockerInit ? find_process(main_process) : nullptr;
+  }
   Process* find_process(int id) const;
   Thread* find_thread(int id) const;
   std::vector<Thread*> threads_of(const Process& process) const;
@@ -339,6 +346,7 @@ struct Kernel {
   std::vector<std::shared_ptr<Command>> commands;  // of Guest::start()
   int first_process = 0;                           // 0: the guest has only such commands
   std::optional<int> exit_status;                  // of the first process
+  int main_process = 0;                            // see CommandPurpose
   bool needs_sweep = false;
 
   std::map<int, std::shared_ptr<SharedSegment>> segments;  // by id
@@ -361,8 +369,9 @@ struct Kernel {
   bool has_moved_bytes = false;  // a transfer has, perhaps without finishing
   uint64_t next_ticket = 0;
   uint64_t calls = 0;
-  Duration time_of_work{};  // that the threads' WorkMeters have charged
-  int64_t busy_slices = 0;  // in a row, also across input
+  uint64_t progress_without_call = 0;  // counts continued transfers, and ends of processes
+  Duration time_of_work{};             // that the threads' WorkMeters have charged
+  int64_t busy_slices = 0;             // in a row, also across input
   std::set<std::string> opened_host_files;
   SpinCounters spin_counters;
   SearchPace search_pace;

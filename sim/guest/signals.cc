@@ -22,7 +22,9 @@ bool has_default_in(uint64_t set, const Process& process, int number) {
   return process.actions[number].handler == 0 && (set & signal_bit(number)) != 0;
 }
 
+// pid_namespaces(7): process 1 gets only the signals that it handles or waits for.
 bool is_fatal(const Process& process, int number) {
+  if (process.id == kInitProcess) return number == SIGKILL;
   return has_default_in(~(kIgnoredByDefault | kStopSignals), process, number);
 }
 
@@ -136,6 +138,9 @@ void set_signal_action(Kernel& kernel, Process& process, int number, const Signa
 void send_signal(Kernel& kernel, Process& process, const siginfo_t& info, Thread* thread) {
   const int number = info.si_signo;
   if (process.status || number == 0) return;
+  const bool is_from_inside = info.si_pid != 0;
+  if (process.id == kInitProcess && is_from_inside && (number == SIGKILL || number == SIGSTOP))
+    return;
   if ((kStopSignals & signal_bit(number)) != 0)
     discard_signals(kernel, process, signal_bit(SIGCONT));
   if (number == SIGSTOP) return change_job_status(kernel, process, W_STOPCODE(SIGSTOP));

@@ -15,6 +15,7 @@
 #include "sim/image/cache.h"
 #include "sim/image/layer.h"
 #include "sim/image/manifest.h"
+#include "sim/image/store.h"
 
 namespace seedbed::container {
 namespace {
@@ -238,6 +239,7 @@ std::shared_ptr<Bundle> open_bundle(const std::string& path) try {
   for (const wire::Image& image : index.image())
     bundle->images[{image.name(), image.start()}] = reader.read_image(image);
   add_programs(index, digest, *bundle);
+  trim_images();
   return bundle;
 } catch (const ConfigError& error) {
   throw ConfigError(fmt::format("the bundle {}: {}", path, error.what()));

@@ -1,11 +1,14 @@
-// The folder in which images are kept. Its entries appear at once and never change, so that any
-// number of processes may use it without locks.
+// The folder in which images are kept. Its entries are folders that appear and vanish at once, so a
+// process may be killed at any moment. A process locks each entry that it uses until it ends, and
+// no locked entry is removed.
 #pragma once
 
 #include <cstdint>
 #include <filesystem>
 #include <functional>
+#include <set>
 #include <string>
+#include <vector>
 
 namespace seedbed::container {
 
@@ -28,6 +31,16 @@ class UnfinishedFolder {
 std::filesystem::path cached_folder(
     const std::string& name, const std::function<void(const std::filesystem::path&)>& fill,
     const std::function<bool(const std::filesystem::path&)>& is_intact = {});
+
+// The path of the folder `name`, as cached_folder() returns it; empty if the cache lacks it.
+std::filesystem::path find_cached_folder(const std::string& name);
+
+// The paths of all folders whose names begin with `prefix`. They are not locked.
+std::vector<std::filesystem::path> cached_folders(const std::string& prefix);
+
+// Removes what killed processes have left. Then, while the cache exceeds its size, removes the folder
+// that was unused longest. Spares those that are locked, and those that `irreplaceable` names.
+void trim_cache(const std::function<std::set<std::string>()>& irreplaceable);
 
 // False if a file of the cache is gone, or no longer has its `size`.
 bool is_as_cached(const std::filesystem::path& file, uintmax_t size);

@@ -1,21 +1,23 @@
 #include "sim/image/fetch.h"
 
 #include <fmt/format.h>
-#include <poll.h>
-#include <unistd.h>
 
 #include <algorithm>
-#include <array>
 #include <cctype>
+#include <chrono>
 #include <cstdio>
 #include <fstream>
 #include <functional>
+#include <map>
 #include <system_error>
+#include <utility>
 
+#include "sim/child/host/tool.h"
 #include "sim/child/quoted_word.h"
-#include "sim/child/spawned.h"
+#include "sim/child/secrets/secrets.h"
 #include "sim/child/variables.h"
 #include "sim/core/check.h"
+#include "sim/core/join.h"
 #include "sim/image/cache.h"
 #include "sim/image/streams.h"
 
@@ -24,7 +26,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr const char* kArchiveName = "image.tar";
+constexpr std::chrono::seconds kTimeToAnswer(30);
 
 bool is_image_name(std::string_view name) {
   const auto is_alphanumeric = [](char c) { return std::isalnum(static_cast<unsigned char>(c)); };
@@ -33,65 +35,71 @@ bool is_image_name(std::string_view name) {
   });
 }
 
-// Runs `line` in `folder`. Throws ConfigError unless it succeeds.
-void run_tool(const std::string& line, const fs::path& folder) {
-  constexpr size_t kKeptBytes = 1000;
-  constexpr int kPauseMs = 20;
-  std::string output;
-  std::optional<std::string> end;
-  try {
-    // An attestation has the time of the build, so it would give each build another id.
-    Spawned tool({.line = line, .directory = folder}, "BUILDX_NO_DEFAULT_ATTESTATIONS=1");
-    tool.close_input();
-    while (!end) {
-      poll(nullptr, 0, kPauseMs);
-      end = tool.how_it_ended();
-      std::array<char, 4096> block{};
-      for (const int pipe : {tool.output(), tool.errors()}) {
-        for (ssize_t size = 0; (size = read(pipe, block.data(), block.size())) > 0;) {
-          output.append(block.data(), size);
-          output.erase(0, output.size() - std::min(output.size(), kKeptBytes));
-        }
-      }
-    }
-    if (tool.has_succeeded()) return;
-  } catch (const std::system_error& error) {
-    require_room_for_cache(error.code().value());
-    end = error.what();
+void show_lines(std::vector<std::string>& lines) {
+  for (std::string& line : std::exchange(lines, {})) {
+    std::ranges::replace_if(
+        line, [](unsigned char c) { return c < ' '; }, ' ');
+    fmt::print(stderr, "  {}\n", masked(line));
   }
-  output.erase(output.find_last_not_of('\n') + 1);
-  throw ConfigError(fmt::format("`{}` {}: {:?}", line, *end, output));
 }
 
-// The archive in the cache's folder `entry`. If that is absent, `write` must create the archive in
-// the folder that it gets.
-fs::path cached_archive(const std::string& entry,
-                        const std::function<void(const fs::path&)>& write) {
-  const auto fill = [&](const fs::path& folder) {
-    write(folder);
-    if (std::error_code ignored; !exists(folder / kArchiveName, ignored))
-      throw ConfigError("the tool wrote no archive");
+// Returns the output of a command that changes nothing. Throws ConfigError unless it succeeds.
+std::string ask_tool(const std::string& line) {
+  const ToolResult result = run_tool({.line = line}, {.timeout = kTimeToAnswer});
+  if (result.has_succeeded) return result.output;
+  throw ConfigError(fmt::format("`{}` {}: {:?}", line, result.end,
+                                result.last_lines.empty() ? "" : result.last_lines.back()));
+}
+
+// Runs `line` in `folder`, and shows its output if it takes long or fails. Throws ConfigError.
+void run_with_progress(const std::string& line, const fs::path& folder) {
+  const auto quiet_until = std::chrono::steady_clock::now() + std::chrono::seconds(2);
+  const auto show_if_late = [&](std::vector<std::string>& lines) {
+    if (std::chrono::steady_clock::now() > quiet_until) show_lines(lines);
   };
-  return cached_folder(entry, fill) / kArchiveName;
+  // An attestation has the time of the build, so it would give each build another id.
+  ToolResult result =
+      run_tool({line, folder, {"BUILDX_NO_DEFAULT_ATTESTATIONS=1"}}, {.on_progress = show_if_late});
+  if (result.has_succeeded) return show_if_late(result.last_lines);
+  show_lines(result.last_lines);
+  throw ConfigError(fmt::format("`{}` {}; its output is above", line, result.end));
 }
 
-// Calls `attempt` with each of the `tools` on the PATH, until one call does not throw ConfigError.
-// `need` says what is missing if there is no tool.
-void with_first_working(const std::vector<std::string>& tools, std::string_view need,
-                        const std::function<void(const std::string& tool)>& attempt) {
-  std::string failures;
+// Nothing if `tool` can be used. Otherwise the reason, which is empty if it is not installed.
+const std::optional<std::string>& obstacle_of(const std::string& tool) {
+  static std::map<std::string, std::optional<std::string>> obstacles;
+  const auto [entry, is_new] = obstacles.try_emplace(tool, "");
+  if (!is_new || find_on_path(tool, "", {}) == tool) return entry->second;
+  try {
+    if (tool != "skopeo") ask_tool(tool + " version");  // which asks the daemon too
+    entry->second.reset();
+  } catch (const ConfigError& error) {
+    entry->second = error.what();
+  }
+  return entry->second;
+}
+
+// Calls `attempt` with each of the `tools` that answers, until one call does not throw ConfigError.
+// `need` says what is missing if none answers.
+OfferedImage from_first_working(const std::vector<std::string>& tools, std::string need,
+                                const std::function<OfferedImage(const std::string&)>& attempt) {
+  std::vector<std::string> failures;
   for (const std::string& tool : tools) {
-    if (find_on_path(tool, "", {}) == tool) continue;
+    if (const std::optional<std::string>& obstacle = obstacle_of(tool)) {
+      if (!obstacle->empty()) need += fmt::format(", and {} does not answer ({})", tool, *obstacle);
+      continue;
+    }
     try {
       return attempt(tool);
     } catch (const ConfigError& error) {
-      failures += fmt::format("{}{}", failures.empty() ? "" : "; ", error.what());
+      failures.emplace_back(error.what());
     }
   }
-  throw ConfigError(fmt::format(
-      "{}. A Compose service can instead name an archive in `x-seedbed: {{image: PATH}}`, or a "
-      "program of the host in `x-seedbed: {{command: PROGRAM ARGUMENTS}}`",
-      failures.empty() ? need : failures));
+  if (!failures.empty()) throw ConfigError(join_with(failures, "; "));
+  throw ConfigError(
+      need +
+      ". A Compose service can instead name an archive in `x-seedbed: {image: PATH}`, or a "
+      "program of the host in `x-seedbed: {command: PROGRAM ARGUMENTS}`");
 }
 
 // skopeo refuses NAME:TAG@DIGEST. The digest alone names the image.
@@ -107,73 +115,85 @@ std::string without_needless_tag(const std::string& name) {
 void save_in_either_format(const std::string& in_docker_format, const std::string& in_oci_format,
                            const fs::path& folder) {
   try {
-    run_tool(in_docker_format, folder);
+    run_with_progress(in_docker_format, folder);
   } catch (const ConfigError&) {
     std::error_code ignored;
     fs::remove(folder / kArchiveName, ignored);
-    run_tool(in_oci_format, folder);
+    run_with_progress(in_oci_format, folder);
   }
 }
 
-void fetch(std::string_view tool, const std::string& name, const fs::path& folder) {
-  fmt::print(stderr, "getting the image {} with {}\n", name, tool);
-  std::error_code ignored;
-  fs::remove(folder / kArchiveName, ignored);
-  if (tool == "skopeo") {
-    const std::string copy = "skopeo copy docker://" + without_needless_tag(name);
-    return save_in_either_format(fmt::format("{} docker-archive:{}", copy, kArchiveName),
-                                 fmt::format("{} oci-archive:{}", copy, kArchiveName), folder);
-  }
+// `reference` is an id or a name.
+OfferedImage offer_of_engine(const std::string& tool, const std::string& reference) {
+  const std::string save = fmt::format("{} save -o {} ", tool, kArchiveName);
+  return {reference, [=](const fs::path& folder) {
+            if (tool == "docker") return run_with_progress(save + reference, folder);
+            save_in_either_format(save + reference, save + "--format oci-archive " + reference,
+                                  folder);
+          }};
+}
+
+OfferedImage find_in_registry(const std::string& name) {
+  const std::string address = "docker://" + without_needless_tag(name);
+  const std::string manifest = ask_tool("skopeo inspect --raw " + address);
+  return {manifest.empty() ? "" : digest_of(manifest), [=](const fs::path& folder) {
+            save_in_either_format(
+                fmt::format("skopeo copy {} docker-archive:{}", address, kArchiveName),
+                fmt::format("skopeo copy {} oci-archive:{}", address, kArchiveName), folder);
+          }};
+}
+
+OfferedImage find_in_engine(const std::string& tool, const std::string& name) {
+  std::string id = ask_tool(tool + " image inspect --format {{.Id}} " + name);
+  id.erase(id.find_last_not_of('\n') + 1);
+  return is_image_name(id) ? offer_of_engine(tool, id)
+                           : OfferedImage{"", offer_of_engine(tool, name).save};
+}
+
+OfferedImage find_or_pull(const std::string& tool, const std::string& name) {
   try {
-    run_tool(fmt::format("{} image inspect {}", tool, name), folder);  // it may exist only here
+    return find_in_engine(tool, name);
   } catch (const ConfigError&) {
-    run_tool(fmt::format("{} pull {}", tool, name), folder);
+    fmt::print(stderr, "getting the image {} with {}\n", name, tool);
+    run_with_progress(fmt::format("{} pull {}", tool, name), {});
   }
-  const std::string save = fmt::format("{} save -o {}", tool, kArchiveName);
-  if (tool == "docker") return run_tool(fmt::format("{} {}", save, name), folder);
-  save_in_either_format(fmt::format("{} {}", save, name),
-                        fmt::format("{} --format oci-archive {}", save, name), folder);
+  return {"", offer_of_engine(tool, name).save};
 }
 
-// Returns the id of the image.
-std::string build(const std::string& tool, const BuildRecipe& recipe) {
+OfferedImage build_with(const std::string& tool, const BuildRecipe& recipe) {
   fmt::print(stderr, "building the image of {} with {}\n", recipe.context, tool);
   std::string line = tool + " build --iidfile=id";
+  if (tool == "podman") line += " --format=docker";  // its own format has no HEALTHCHECK
   if (!recipe.dockerfile.empty())
     line += " --file=" + as_one_word(fs::path(recipe.context) / recipe.dockerfile);
   if (!recipe.target.empty()) line += " --target=" + as_one_word(recipe.target);
   for (const std::string& argument : recipe.arguments)
     line += " --build-arg=" + as_one_word(argument);
   const UnfinishedFolder folder;
-  run_tool(line + " " + as_one_word(recipe.context), folder.path());
+  run_with_progress(line + " " + as_one_word(recipe.context), folder.path());
   std::string id;
   std::ifstream(folder.path() + "/id") >> id;
   if (!is_image_name(id)) throw ConfigError(tool + " wrote no id of an image");
-  return id;
+  return offer_of_engine(tool, id);
 }
 
 }  // namespace
 
-fs::path fetched_archive(const std::string& name) {
+bool has_engine() { return !obstacle_of("docker") || !obstacle_of("podman"); }
+
+OfferedImage find_image(const std::string& name, MayPull may_pull) {
   if (!is_image_name(name)) throw ConfigError("that is no name of an image");
-  return cached_archive("fetched-" + digits_of(digest_of(name)), [&](const fs::path& folder) {
-    with_first_working({"docker", "podman", "skopeo"},
-                       "getting it takes docker, podman or skopeo on the PATH",
-                       [&](const std::string& tool) { fetch(tool, name, folder); });
-  });
+  return from_first_working(
+      {"docker", "podman", "skopeo"}, "getting it takes docker, podman or skopeo on the PATH",
+      [&](const std::string& tool) {
+        if (tool == "skopeo") return find_in_registry(name);
+        return may_pull == MayPull::kYes ? find_or_pull(tool, name) : find_in_engine(tool, name);
+      });
 }
 
-fs::path built_archive(const BuildRecipe& recipe) {
-  fs::path archive;
-  const auto build_and_save = [&](const std::string& tool) {
-    const std::string id = build(tool, recipe);
-    archive = cached_archive("built-" + digits_of(digest_of(id)), [&](const fs::path& folder) {
-      run_tool(fmt::format("{} save -o {} {}", tool, kArchiveName, id), folder);
-    });
-  };
-  with_first_working({"docker", "podman"}, "building it takes docker or podman on the PATH",
-                     build_and_save);
-  return archive;
+OfferedImage build_image(const BuildRecipe& recipe) {
+  return from_first_working({"docker", "podman"}, "building it takes docker or podman on the PATH",
+                            [&](const std::string& tool) { return build_with(tool, recipe); });
 }
 
 }  // namespace seedbed::container

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <filesystem>
+#include <functional>
 #include <string>
 #include <string_view>
 
@@ -11,12 +12,25 @@ namespace seedbed::container {
 
 inline constexpr std::string_view kFetchedPrefix = "docker://";
 
-// The archive of the image `name` in the cache. Unless it is there, blocks until Docker, Podman or
-// skopeo has written it.
-std::filesystem::path fetched_archive(const std::string& name);
+inline constexpr const char* kArchiveName = "image.tar";
 
-// Blocks while Docker or Podman builds the image, and returns its archive in the cache. Only the
-// engine knows whether the sources have changed, so each call asks it. The context is absolute.
-std::filesystem::path built_archive(const BuildRecipe& recipe);
+// True if Docker or Podman is on the PATH, and answers. A process asks once.
+bool has_engine();
+
+// An image that a tool can write out.
+struct OfferedImage {
+  std::string id;  // changes with the image; empty if the tool does not tell it
+  // Blocks while it writes kArchiveName into the folder. Throws ConfigError.
+  std::function<void(const std::filesystem::path& folder)> save;
+};
+
+enum class MayPull { kNo, kYes };
+
+// The image that `name` stands for now, from Docker, Podman or skopeo. Blocks, and throws ConfigError.
+OfferedImage find_image(const std::string& name, MayPull may_pull);
+
+// Blocks while Docker or Podman builds the image, and throws ConfigError. Only the engine knows whether
+// the sources have changed, so each call asks it. The context is absolute.
+OfferedImage build_image(const BuildRecipe& recipe);
 
 }  // namespace seedbed::container

@@ -3,50 +3,36 @@
 #include <fmt/format.h>
 
 #include <map>
+#include <utility>
 
 #include "sim/child/host/host_view.h"
 #include "sim/core/check.h"
 #include "sim/core/host/shortage.h"
 #include "sim/image/bundle.h"
 #include "sim/image/fetch.h"
-#include "sim/image/manifest.h"
-#include "sim/image/overlay.h"
+#include "sim/image/store.h"
 
 namespace seedbed::container {
 namespace {
 
-Image read_image(const std::filesystem::path& path) {
-  watch_for_shortages();
-  const Manifest manifest = read_manifest(path);
-  auto files = std::make_shared<guest::PackedFiles>(guest::PackedFiles{{"/", {}}});
-  Allowance allowance;
-  for (const Manifest::Layer& layer : manifest.layers) {
-    try {
-      const auto open = [&] { return open_member(path, layer.member); };
-      apply_layer(entries_of_layer(layer.digest, open, allowance), *files, allowance);
-    } catch (const ConfigError& error) {
-      throw ConfigError(fmt::format("layer {}: {}", layer.digest, error.what()));
-    }
-  }
-  Image image = manifest.image;
-  image.files = std::move(files);
-  return image;
+// `wanted` with a canonical path, and without its directory.
+ImageName resolved_name(ImageName wanted) {
+  const std::string directory = std::exchange(wanted.directory, "");
+  if (wanted.name.starts_with(kFetchedPrefix)) return wanted;
+  std::error_code error;
+  wanted.name = canonical(
+      std::filesystem::path(".") / directory / (wanted.build ? wanted.build->context : wanted.name),
+      error);
+  if (error) throw ConfigError(error.message());
+  if (wanted.build) wanted.build->context = wanted.name;
+  return wanted;
 }
 
-std::filesystem::path path_of_image(const ImageName& wanted) {
-  if (wanted.name.starts_with(kFetchedPrefix))
-    return fetched_archive(wanted.name.substr(kFetchedPrefix.size()));
-  std::error_code error;
-  std::filesystem::path path = canonical(std::filesystem::path(".") / wanted.directory /
-                                             (wanted.build ? wanted.build->context : wanted.name),
-                                         error);
-  if (error) throw ConfigError(error.message());
-  if (!wanted.build) return path;
-  static std::map<BuildRecipe, std::filesystem::path> built;
-  BuildRecipe recipe = *wanted.build;
-  recipe.context = path;
-  if (!built.contains(recipe)) built.emplace(recipe, built_archive(recipe));
-  return built[recipe];
+Image read_image(const ImageName& resolved) {
+  watch_for_shortages();
+  if (resolved.build) return image_built_by(*resolved.build);
+  if (!resolved.name.starts_with(kFetchedPrefix)) return image_in_file(resolved.name);
+  return image_with_name(resolved.name.substr(kFetchedPrefix.size()));
 }
 
 }  // namespace
@@ -57,11 +43,12 @@ std::shared_ptr<const Image> load_image(const ImageName& wanted) {
     if (packed != bundle->images.end()) return packed->second;
     throw ConfigError(fmt::format("the bundle lacks the image {}", wanted.name));
   }
-  static std::map<std::string, std::shared_ptr<const Image>> loaded;
+  static std::map<std::pair<std::string, BuildRecipe>, std::shared_ptr<const Image>> loaded;
   try {
-    const std::filesystem::path path = path_of_image(wanted);
-    std::shared_ptr<const Image>& image = loaded[path.native()];
-    if (image == nullptr) image = std::make_shared<Image>(read_image(path));
+    const ImageName resolved = resolved_name(wanted);
+    std::shared_ptr<const Image>& image =
+        loaded[{resolved.name, resolved.build.value_or(BuildRecipe())}];
+    if (image == nullptr) image = std::make_shared<Image>(read_image(resolved));
     return image;
   } catch (const ConfigError& error) {
     throw ConfigError(fmt::format("the image {}: {}", wanted.name, error.what()));

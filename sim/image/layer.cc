@@ -122,7 +122,7 @@ std::vector<LayerEntry> entries_of_layer(const std::string& digest,
                                          const std::function<Stream()>& open,
                                          Allowance& allowance) {
   const auto fill = [&](const fs::path& empty) { unpack(open(), digest, empty, allowance); };
-  const fs::path folder = cached_folder("layer-" + digits_of(digest), fill, is_intact_layer);
+  const fs::path folder = cached_folder(folder_of_layer(digest), fill, is_intact_layer);
   std::vector<LayerEntry> entries;
   read_layer_index(folder, [&](const LayerEntry& entry, uint64_t size) {
     allowance.take_entry(entry.path.size() +

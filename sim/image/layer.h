@@ -30,6 +30,11 @@ struct LayerEntry {
   guest::PackedFile file;  // a hard link has no type, and the path of its file as content
 };
 
+// The name of the layer's folder in the cache.
+inline std::string folder_of_layer(const std::string& digest) {
+  return "layer-" + digits_of(digest);
+}
+
 // The entries of the layer whose tar archive, without compression, has `digest`. Calls `open`
 // unless the layer is in the cache.
 std::vector<LayerEntry> entries_of_layer(const std::string& digest,

@@ -118,6 +118,10 @@ Members members_of(const fs::path& source) {
   throw ConfigError("it has neither index.json nor manifest.json");
 }
 
+[[noreturn]] void refuse_document(const Json::exception& error) {
+  throw ConfigError(fmt::format("one of its JSON documents is malformed ({:.200})", error.what()));
+}
+
 Image image_with(const Json& settings) {
   const Json& health = part(settings, "Healthcheck");
   Image image{.entry_point = texts_in(part(settings, "Entrypoint")),
@@ -144,27 +148,32 @@ Stream open_member(const fs::path& source, const std::string& name) {
   return stream;
 }
 
-Manifest read_manifest(const fs::path& source) {
-  try {
-    const Members members = members_of(source);
-    const std::string text = verified_text(source, members.configuration);
-    const Json configuration = Json::parse(text);
-    if (!is_for_this_machine(configuration)) throw ConfigError("it is not for linux/amd64");
-    const std::vector<std::string> digests =
-        texts_in(part(part(configuration, "rootfs"), "diff_ids"));
-    if (digests.size() != members.layers.size())
-      throw ConfigError("its manifest and its configuration differ in the number of layers");
-    if (digests.size() > kMaxLayers)
-      throw ConfigError(fmt::format("it has more than {} layers", kMaxLayers));
-    Manifest manifest{.image = image_with(part(configuration, "config"))};
-    manifest.image.digest = digest_of(text);
-    for (size_t i = 0; i < digests.size(); ++i)
-      manifest.layers.push_back({"sha256:" + digits_of(digests[i]), members.layers[i]});
-    return manifest;
-  } catch (const Json::exception& error) {
-    throw ConfigError(
-        fmt::format("one of its JSON documents is malformed ({:.200})", error.what()));
-  }
+Manifest manifest_with_configuration(std::string text) try {
+  const Json configuration = Json::parse(text);
+  if (!is_for_this_machine(configuration)) throw ConfigError("it is not for linux/amd64");
+  const std::vector<std::string> digests =
+      texts_in(part(part(configuration, "rootfs"), "diff_ids"));
+  if (digests.size() > kMaxLayers)
+    throw ConfigError(fmt::format("it has more than {} layers", kMaxLayers));
+  Manifest manifest{.image = image_with(part(configuration, "config"))};
+  manifest.image.digest = digest_of(text);
+  manifest.configuration = std::move(text);
+  for (const std::string& digest : digests)
+    manifest.layers.push_back({.digest = "sha256:" + digits_of(digest)});
+  return manifest;
+} catch (const Json::exception& error) {
+  refuse_document(error);
+}
+
+Manifest read_manifest(const fs::path& source) try {
+  const Members members = members_of(source);
+  Manifest manifest = manifest_with_configuration(verified_text(source, members.configuration));
+  if (manifest.layers.size() != members.layers.size())
+    throw ConfigError("its manifest and its configuration differ in the number of layers");
+  for (size_t i = 0; i < members.layers.size(); ++i) manifest.layers[i].member = members.layers[i];
+  return manifest;
+} catch (const Json::exception& error) {
+  refuse_document(error);
 }
 
 }  // namespace seedbed::container

@@ -18,10 +18,13 @@ struct Manifest {
 
   Image image;  // without its files
   std::vector<Layer> layers;
+  std::string configuration;  // in JSON
 };
 
 // `source` is a folder or a tar archive.
 Manifest read_manifest(const std::filesystem::path& source);
+// Its layers have no members.
+Manifest manifest_with_configuration(std::string text);
 Stream open_member(const std::filesystem::path& source, const std::string& name);
 
 }  // namespace seedbed::container

@@ -8,6 +8,7 @@
 #include "sim/fault/catalogue.h"
 #include "sim/run/gaps/gaps.h"
 #include "sim/run/qualification.h"
+#include "sim/run/roles/hidden_crashes.h"
 
 namespace seedbed {
 namespace {
@@ -147,6 +148,19 @@ void qualifications(Page& page, const ProtocolSpec& protocol, const Tally& probe
   for (const ProbeSpec& probe : protocol.probes) {
     if (const auto sentence = qualification(probe, probes)) page.paragraph(2, *sentence);
   }
+  constexpr size_t kMaxShownCrashes = 20;
+  const std::vector<HiddenCrash> crashes = hidden_crashes_in(probes);
+  for (size_t i = 0; i < std::min(crashes.size(), kMaxShownCrashes); ++i) {
+    const HiddenCrash& crash = crashes[i];
+    page.paragraph(
+        2,
+        fmt::format("A restart policy hid this crash {}{}: {}.{}", count_text(crash.times, "time"),
+                    crash.seed ? fmt::format(", first with seed {}", *crash.seed) : "",
+                    plain(crash.identity), crash.lines.empty() ? "" : " Its last lines:"));
+    for (const std::string& line : crash.lines) page.paragraph(6, plain(line));
+  }
+  if (crashes.size() > kMaxShownCrashes)
+    page.paragraph(2, fmt::format("The probes of --json list all {} crashes.", crashes.size()));
 }
 
 std::string cast(const ReportInput& input) {

@@ -97,19 +97,45 @@ Node::Node(Scheduler& scheduler, Network& network, NodeId id, NodeOptions option
       network_(network),
       id_(id),
       options_(std::move(options)),
-      disk_(scheduler, id, options_.name, options_.disk),
+      own_disk_(scheduler, id, options_.name, options_.disk),
       clock_(options_.clock),
       interval_clock_(scheduler.choices(), scheduler.choices().scope(options_.name),
                       options_.interval_clock) {
   network.attach(*this);
 }
 
+template <class Visit>
+void Node::on_machine(const Visit& visit) {
+  Node* node = this;
+  do {
+    visit(*std::exchange(node, node->next_on_machine_));
+  } while (node != this);
+}
+
+// No process of the machine may outlive its disk.
 Node::~Node() {
-  if (env_ == nullptr) return;
-  env_->seal();
-  env_->kill_tasks();
-  process_.reset();
-  env_.reset();
+  on_machine([](Node& node) {
+    node.next_on_machine_ = &node;
+    if (node.env_ == nullptr) return;
+    node.env_->seal();
+    node.env_->kill_tasks();
+    node.process_.reset();
+    node.env_.reset();
+  });
+}
+
+void Node::join_machine_of(Node& first) {
+  if (disk_ == first.disk_) return;
+  CHECK(next_on_machine_ == this);
+  disk_ = first.disk_;
+  next_on_machine_ = std::exchange(first.next_on_machine_, this);
+}
+
+bool Node::has_running_neighbour() const {
+  for (const Node* node = next_on_machine_; node != this; node = node->next_on_machine_) {
+    if (node->process_ != nullptr) return true;
+  }
+  return false;
 }
 
 void Node::emit(EventKind kind, std::string_view why) {
@@ -134,7 +160,7 @@ const ProcessFactory& Node::installed() const {
 
 void Node::start() {
   CHECK(!up());
-  if (number(incarnation_) > 0) disk_.start_again();
+  if (number(incarnation_) > 0) disk_->start_again();
   incarnation_ = Incarnation{number(incarnation_) + 1};
   scheduler_.stream().emit({.kind = EventKind::kStart,
                             .node = id_,
@@ -151,7 +177,7 @@ void Node::crash() { crash({}); }
 
 void Node::crash(std::string_view why) {
   end_process(why);
-  disk_.crash();
+  if (!has_running_neighbour()) disk_->crash();
 }
 
 void Node::end_process(std::string_view why) {
@@ -173,29 +199,29 @@ void Node::doom() {
   doomed_ = paused_ = true;
   env_->freeze_tasks();
   env_->doom();
-  disk_.doom();
+  if (next_on_machine_ == this) disk_->doom();
 }
 
 void Node::cut_power() {
-  if (++power_cuts_ > 1) return;
-  if (up()) {
-    crash();
-  } else {
-    disk_.crash();  // it may hold what a killed process left behind
-  }
+  on_machine([](Node& node) {
+    if (++node.power_cuts_ == 1 && node.up()) node.end_process({});
+  });
+  if (power_cuts_ == 1) disk_->crash();  // it may also hold what a killed process left behind
 }
 
 void Node::restore_power() {
-  CHECK(power_cuts_ > 0);
-  --power_cuts_;
-  if (may_start() && !up()) start();
+  on_machine([](Node& node) {
+    CHECK(node.power_cuts_ > 0);
+    --node.power_cuts_;
+    if (node.may_start() && !node.up()) node.start();
+  });
 }
 
 void Node::kill() {
   if (++kills_ > 1 || !up()) return;
   if (auto* const owner = dynamic_cast<SocketOwner*>(process_.get())) owner->close_sockets();
   end_process(kProcessKilled);
-  disk_.outlive_process();
+  if (!has_running_neighbour()) disk_->outlive_process();
 }
 
 void Node::revive() {

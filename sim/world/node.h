@@ -117,7 +117,12 @@ class Node {
   // It will soon: see Action::prefetch().
   void prefetch(const Packet& packet, uint32_t step) const;
 
-  SimDisk& disk() { return disk_; }
+  // From now on this node runs on the machine of `first`: it uses that node's disk, and all nodes of
+  // the machine lose power together. Call it before the node has used its own disk.
+  void join_machine_of(Node& first);
+  bool owns_disk() const { return disk_ == &own_disk_; }
+
+  SimDisk& disk() { return *disk_; }
   const Clock& clock() const { return clock_; }
   WallTime wall_now() const;
   TimeInterval interval_now();
@@ -133,6 +138,11 @@ class Node {
   void fail_stop(std::string_view why);
   void crash(std::string_view why);
   void end_process(std::string_view why);
+  // Calls `visit` with this node, and then with the others of its machine.
+  template <class Visit>
+  void on_machine(const Visit& visit);
+  // True while the process of another node uses the disk.
+  bool has_running_neighbour() const;
   bool may_start() const { return power_cuts_ == 0 && kills_ == 0; }
   // Kills the process at once if it holds more than it may.
   void check_memory();
@@ -159,7 +169,8 @@ class Node {
 
   std::unique_ptr<Process> process_;  // destroyed before its Env
   NodeOptions options_;
-  SimDisk disk_;
+  SimDisk own_disk_;
+  SimDisk* disk_ = &own_disk_;
   Clock clock_;
   WallClock wall_clock_;
   IntervalClock interval_clock_;
@@ -172,6 +183,7 @@ class Node {
   size_t memory_limit_ = 0;
   uint64_t memory_kills_ = 0;
   std::unique_ptr<Supervisor> supervisor_;
+  Node* next_on_machine_ = this;  // a ring
 };
 
 }  // namespace seedbed

@@ -60,6 +60,7 @@ class SimEnv final : public Env {
   void sleep(Duration duration) override;
   void send_sealed(NodeId to, SealedMessage message, Label label) override;
   Disk& disk() override;
+  Node& simulated_node() const { return node_; }
   void spawn(std::string_view name, std::function<void()> body) override;
   [[noreturn]] void fail_stop(std::string_view why) override;
   uint64_t random(const Site& site, uint64_t bound) override;

@@ -38,7 +38,7 @@ std::string World::name_of(NodeId id) const {
 DiskFaultCounts World::disk_faults() const {
   DiskFaultCounts sum;
   for (const auto& node : nodes_) {
-    if (node != nullptr) sum += node->disk().faults();
+    if (node != nullptr && node->owns_disk()) sum += node->disk().faults();
   }
   return sum;
 }

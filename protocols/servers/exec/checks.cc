@@ -5,8 +5,8 @@
 #include "protocols/servers/exec/host.h"
 #include "sim/check/compat/stored_sentence.h"
 #include "sim/child/stderr_summary.h"
-#include "sim/programs/checks/crash_reports.h"
 #include "sim/programs/checks/refusals.h"
+#include "sim/programs/records/crash_reports.h"
 #include "sim/run/roles/exec_names.h"
 
 namespace seedbed::servers {

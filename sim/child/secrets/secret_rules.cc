@@ -67,12 +67,9 @@ bool is_added_by_user(std::string_view name) {
 
 // A switch, a small number or a path.
 bool is_setting(std::string_view value) {
-  constexpr size_t kDigitsOfSetting = 5;
-  const bool is_path =
-      value.starts_with("./") || value.starts_with("../") ||
-      (value.starts_with('/') && (has_any(value, ".") || !has_any(value, kCapitals)));
-  return is_path || (value.size() <= kDigitsOfSetting && has_only(value, kDigits)) ||
-         is_word_of("TRUE FALSE YES NO ON OFF NONE NULL", ascii_upper(value));
+  return value.starts_with("./") || value.starts_with("../") ||
+         (value.starts_with('/') && (has_any(value, ".") || !has_any(value, kCapitals))) ||
+         is_switch_or_small_number(value);
 }
 
 // A long word in which capitals, small letters and digits alternate often, as in random base64.
@@ -150,6 +147,30 @@ std::vector<std::string> secret_parts(std::string_view name, std::string_view va
   return parts;
 }
 
+bool is_switch_or_small_number(std::string_view value) {
+  constexpr size_t kMaxDigits = 5;
+  return (value.size() <= kMaxDigits && has_only(value, "0123456789.-")) ||
+         is_word_of("TRUE FALSE YES NO ON OFF NONE NULL", ascii_upper(value));
+}
+
+std::vector<std::pair<std::string, std::string>> secrets_in_settings(std::string_view text) {
+  constexpr std::string_view kAround = " \t\r\"',";
+  std::vector<std::pair<std::string, std::string>> secrets;
+  for (const std::string& line : split_words(text, "\n")) {
+    const size_t sign = std::min(line.find('='), line.find(": "));
+    if (sign == std::string::npos) continue;
+    const std::vector<std::string> words = split_words(line.substr(0, sign), " \t\"':/{");
+    const std::string value = line.substr(sign + 1, line.find(" #", sign) - sign - 1);
+    if (words.empty()) continue;
+    for (std::string& secret : secret_parts(words.back(), without_blanks(value, kAround))) {
+      const bool is_placeholder = secret.starts_with('$') || secret.starts_with('{');
+      if (is_distinctive(secret) && !is_placeholder)
+        secrets.emplace_back(words.back(), std::move(secret));
+    }
+  }
+  return secrets;
+}
+
 bool is_distinctive(std::string_view secret) {
   constexpr size_t kLeastBytes = 6;
   constexpr size_t kLeastPlainBytes = 12;
@@ -180,13 +201,17 @@ std::string made_up_like(std::string_view secret, std::string_view name) {
   return text;
 }
 
+bool is_env_file(std::string_view name) {
+  return name.ends_with(".env") || name.starts_with(".env.") || name == ".envrc";
+}
+
 bool is_secret_file(std::string_view path, std::string_view head) {
   const std::string name = ascii_lower(path.substr(path.rfind('/') + 1));
   if (head.starts_with("\177ELF")) return false;
-  for (const char* const ending : {".env", ".key", ".p12", ".pfx", ".jks", ".keystore"}) {
+  for (const char* const ending : {".key", ".p12", ".pfx", ".jks", ".keystore"}) {
     if (name.ends_with(ending)) return true;
   }
-  return name.starts_with(".env.") || name == ".envrc" || name == ".netrc" || name == ".pgpass" ||
+  return is_env_file(name) || name == ".git-credentials" || name == ".netrc" || name == ".pgpass" ||
          has_private_key(head);
 }
 

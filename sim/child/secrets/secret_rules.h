@@ -7,6 +7,7 @@
 
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 namespace seedbed {
@@ -15,6 +16,12 @@ namespace seedbed {
 // or none. The variable SEEDBED_SECRETS names further variables whose whole value is a secret.
 std::vector<std::string> secret_parts(std::string_view name, std::string_view value);
 
+// True also for an empty value. Such values are never secrets by their origin alone.
+bool is_switch_or_small_number(std::string_view value);
+
+// The distinctive secrets in lines such as `NAME=VALUE` and `"name": "value"`, after their names.
+std::vector<std::pair<std::string, std::string>> secrets_in_settings(std::string_view text);
+
 // False for a secret that is so short or so plain that it may as well be ordinary text.
 bool is_distinctive(std::string_view secret);
 
@@ -22,6 +29,8 @@ bool is_distinctive(std::string_view secret);
 // `name` and on that shape.
 std::string made_up_like(std::string_view secret, std::string_view name);
 
+// `name` has no folder.
+bool is_env_file(std::string_view name);
 // True for a file of variables such as .env, and for a private key. `head` is its beginning.
 bool is_secret_file(std::string_view path, std::string_view head);
 

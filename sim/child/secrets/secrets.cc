@@ -8,6 +8,7 @@
 #include <optional>
 
 #include "sim/child/secrets/secret_rules.h"
+#include "sim/core/strings.h"
 
 namespace seedbed {
 namespace {
@@ -30,6 +31,7 @@ struct KnownSecrets {
   std::multimap<std::string_view, std::pair<const SecretForm*, size_t>> pieces;
   std::bitset<1 << 16> first_bytes;  // of those keys
   std::set<std::string, std::less<>> public_texts;
+  std::set<std::string> files;
 };
 
 KnownSecrets& known_secrets() {
@@ -77,21 +79,6 @@ std::set<std::string> forms_of(const std::string& secret) {
   return forms;
 }
 
-void add_mask(const std::string& name, const std::string& secret) {
-  KnownSecrets& known = known_secrets();
-  if (!is_distinctive(secret) || std::ranges::count(known.forms, secret, &SecretForm::text) > 0)
-    return;
-  for (const std::string& text : forms_of(secret)) {
-    if (text.size() < kKeyBytes) continue;
-    const SecretForm& form = known.forms.emplace_back(SecretForm{name, text});
-    for (size_t at = 0; at + std::min(text.size(), kPieceBytes) <= text.size(); ++at) {
-      const std::string_view key = std::string_view(form.text).substr(at, kKeyBytes);
-      known.pieces.emplace(key, std::pair(&form, at));
-      known.first_bytes.set(pair_at(key));
-    }
-  }
-}
-
 // Calls `found(offset, length, name)` for each piece of a secret in `text` that is not public.
 template <class Function>
 void find_secrets(std::string_view text, const Function& found) {
@@ -135,18 +122,44 @@ std::string name_in_reference(std::string_view text, size_t at) {
 
 }  // namespace
 
+void mask_secret(const std::string& name, const std::string& secret) {
+  KnownSecrets& known = known_secrets();
+  if (!is_distinctive(secret) || std::ranges::count(known.forms, secret, &SecretForm::text) > 0)
+    return;
+  for (const std::string& text : forms_of(secret)) {
+    if (text.size() < kKeyBytes) continue;
+    const SecretForm& form = known.forms.emplace_back(SecretForm{name, text});
+    for (size_t at = 0; at + std::min(text.size(), kPieceBytes) <= text.size(); ++at) {
+      const std::string_view key = std::string_view(form.text).substr(at, kKeyBytes);
+      known.pieces.emplace(key, std::pair(&form, at));
+      known.first_bytes.set(pair_at(key));
+    }
+  }
+}
+
+void remember_secret_file(const std::string& path, std::string_view content) {
+  known_secrets().files.insert(path);
+  const std::string name = path.substr(path.rfind('/') + 1);
+  for (const std::string& line : split_words(content, "\r\n")) mask_secret(name, line);
+  for (const auto& setting : secrets_in_settings(content)) mask_secret(name, setting.second);
+}
+
+bool is_declared_secret_file(const std::string& path) {
+  return known_secrets().files.contains(path);
+}
+
 void remember_secrets(const Variables& variables) {
   for (const auto& [name, value] : variables) {
     for (const std::string& secret : secret_parts(name, value)) {
       known_secrets().values[name] = value;
-      add_mask(name, secret);
+      mask_secret(name, secret);
     }
   }
 }
 
 void remember_secret(const std::string& name, const std::string& value) {
   known_secrets().values[name] = value;
-  add_mask(name, value);
+  mask_secret(name, value);
 }
 
 void treat_as_public(std::string_view text) {
@@ -203,12 +216,18 @@ std::string revealed(std::string text) {
   return text;
 }
 
-std::set<std::string> missing_secrets(std::string_view text) {
+std::set<std::string> referenced_secrets(std::string_view text) {
   std::set<std::string> names;
   for (size_t at = 0; (at = text.find(kReferenceStart, at)) != std::string_view::npos; ++at) {
     const std::string name = name_in_reference(text, at);
-    if (!name.empty() && !value_of_secret(name)) names.insert(name);
+    if (!name.empty()) names.insert(name);
   }
+  return names;
+}
+
+std::set<std::string> missing_secrets(std::string_view text) {
+  std::set<std::string> names = referenced_secrets(text);
+  std::erase_if(names, [](const std::string& name) { return value_of_secret(name).has_value(); });
   return names;
 }
 

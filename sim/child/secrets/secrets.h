@@ -19,6 +19,11 @@ namespace seedbed {
 void remember_secrets(const Variables& variables);
 // Remembers a whole value as a secret, whatever the rules say of it.
 void remember_secret(const std::string& name, const std::string& value);
+// Masks a secret that is no variable's value.
+void mask_secret(const std::string& name, const std::string& secret);
+// The file at the canonical `path` is declared as a secret. Masks its `content`.
+void remember_secret_file(const std::string& path, std::string_view content);
+bool is_declared_secret_file(const std::string& path);
 // The user has written `text` into a scenario, so what it shares with a secret is not masked.
 void treat_as_public(std::string_view text);
 
@@ -38,6 +43,8 @@ std::string reference_to_secret(std::string_view name);
 std::string concealed(std::string text);
 // Replaces the references to the variables that this process has or remembers.
 std::string revealed(std::string text);
+// The names in all references.
+std::set<std::string> referenced_secrets(std::string_view text);
 // The names in the references that revealed() would leave.
 std::set<std::string> missing_secrets(std::string_view text);
 

@@ -6,6 +6,7 @@
 
 #include "sim/compose/yaml_reader.h"
 #include "sim/core/check.h"
+#include "sim/core/join.h"
 #include "sim/core/strings.h"
 
 namespace seedbed::compose_file {
@@ -53,22 +54,32 @@ BuildStep step_in(std::string_view text, size_t line) {
   return step;
 }
 
+// The position of the brace that closes the one with which `text` begins.
+size_t closing_brace(std::string_view text) {
+  constexpr int kMaxNesting = 16;
+  int depth = 0;
+  for (size_t at = 0; at < text.size() && depth <= kMaxNesting; ++at) {
+    if (text[at] == '{') ++depth;
+    if (text[at] == '}' && --depth == 0) return at;
+  }
+  return std::string_view::npos;
+}
+
 // `text` begins behind a dollar sign, and loses the reference.
 std::optional<std::string> take_reference(std::string_view& text, const Variables& variables) {
   const bool has_braces = text.starts_with('{');
-  const size_t end = has_braces ? text.find('}') : length_of_name(text);
+  const size_t end = has_braces ? closing_brace(text) : length_of_name(text);
   if (end == 0) return "$";
   if (end == std::string_view::npos) return std::nullopt;
   const std::string_view inner = has_braces ? text.substr(1, end - 1) : text.substr(0, end);
   text.remove_prefix(has_braces ? end + 1 : end);
   const auto found = variables.find(std::string(inner.substr(0, length_of_name(inner))));
-  const std::string value = found == variables.end() ? "" : found->second;
+  std::string value = found == variables.end() ? "" : found->second;
   const std::string_view rule = inner.substr(length_of_name(inner));
-  if (rule.empty()) return value;
-  if (rule.find('$') != std::string_view::npos) return std::nullopt;
-  if (rule.starts_with(":-")) return value.empty() ? std::string(rule.substr(2)) : value;
-  if (rule.starts_with(":+")) return value.empty() ? "" : std::string(rule.substr(2));
-  return std::nullopt;
+  if (rule.empty() || rule.starts_with(value.empty() ? ":+" : ":-")) return value;
+  if (!rule.starts_with(":-") && !rule.starts_with(":+")) return std::nullopt;
+  const std::optional<Words> other = expanded_words(rule.substr(2), variables);
+  return other ? std::optional(join_with(*other, " ")) : std::nullopt;
 }
 
 }  // namespace
@@ -100,28 +111,6 @@ std::vector<BuildStep> read_dockerfile(std::string_view text) {
   }
   if (!trimmed_line(open).empty()) steps.push_back(step_in(open, first_line));
   return steps;
-}
-
-std::vector<BuildStep> steps_of_target(const std::vector<BuildStep>& steps,
-                                       const std::string& target) {
-  const auto is_from = [](const BuildStep& step) { return step.name == "FROM"; };
-  std::vector<BuildStep> backwards;
-  std::string wanted = ascii_lower(target);
-  bool is_found = false;
-  auto stage_end = steps.rbegin();
-  for (auto from = stage_end; (from = std::find_if(from, steps.rend(), is_from)) != steps.rend();
-       stage_end = ++from) {
-    std::string_view arguments = from->arguments;
-    const std::string base = ascii_lower(take_first_word(arguments));
-    take_first_word(arguments);  // AS
-    if ((is_found || !wanted.empty()) && ascii_lower(arguments) != wanted) continue;
-    backwards.insert(backwards.end(), stage_end, from);
-    wanted = base;
-    is_found = true;
-  }
-  if (!is_found) return {};
-  backwards.insert(backwards.end(), stage_end, steps.rend());
-  return {backwards.rbegin(), backwards.rend()};
 }
 
 std::optional<Words> expanded_words(std::string_view arguments, const Variables& variables) {

@@ -1,7 +1,7 @@
 // Reads a Dockerfile into its instructions, as https://docs.docker.com/reference/dockerfile
 // describes them. It builds nothing.
 //
-//   for (const BuildStep& step : steps_of_target(read_dockerfile(text), "")) ...
+//   for (const BuildStep& step : read_dockerfile(text)) ...
 #pragma once
 
 #include <cstddef>
@@ -24,11 +24,6 @@ struct BuildStep {
 
 // Accepts any text.
 std::vector<BuildStep> read_dockerfile(std::string_view text);
-
-// The ARGs before the first stage, and the steps of the stage `target` and of those on which it is
-// based. An empty `target` is the last stage. Empty if there is no such stage.
-std::vector<BuildStep> steps_of_target(const std::vector<BuildStep>& steps,
-                                       const std::string& target);
 
 // Splits at blanks, removes quotes, and replaces $NAME, ${NAME}, ${NAME:-TEXT} and ${NAME:+TEXT}.
 // A variable that is not set is empty. Nothing for any other form, or for more than 64 KiB.

@@ -6,9 +6,9 @@
 
 namespace seedbed::compose_file {
 
-// Gives `role` the variables, the folder, the entry point, the health check and the stop signal of
-// its Dockerfile, unless the service has its own. Notes the steps that it ignores. Throws
-// ConfigError.
+// Gives `role` the files, the variables, the folder, the entry point, the health check and the stop
+// signal of its Dockerfile, unless the service has its own. Notes the steps that it ignores, and
+// whether the host lacks the program. The service need not have a Dockerfile. Throws ConfigError.
 void apply_dockerfile(RoleDraft& role);
 
 }  // namespace seedbed::compose_file

@@ -47,6 +47,16 @@ bool is_of_system(const std::string& path) {
                              [&](const char* folder) { return lies_in(path, folder); });
 }
 
+// In source code, a name such as `token` is mostly assigned an expression.
+bool holds_settings(const std::string& path) {
+  constexpr std::array kEndings{".cfg",        ".cnf",  ".conf", ".ini", ".json",
+                                ".properties", ".toml", ".yaml", ".yml"};
+  const std::string name = path.substr(path.rfind('/') + 1);
+  return !is_of_system(path) && !lies_in(path, "/etc") && package_of(path).empty() &&
+         (name.starts_with('.') ||
+          std::ranges::any_of(kEndings, [&](const char* one) { return name.ends_with(one); }));
+}
+
 bool is_named_by_user(const std::string& path, const PackChoices& choices) {
   const auto real = [](const std::string& named) {
     return HostView().canonical(named).value_or("");
@@ -87,10 +97,12 @@ PackedVariables variables_to_pack(const Scenario& scenario, const PackChoices& c
     if (!has_closed_environment(scenario)) return describes_session(name) || name == "PWD";
     return name != "PATH" && !is_harmless_variable(name) && std::ranges::count(passed, name) == 0;
   });
+  const std::set<std::string> referenced = referenced_secrets(to_text(scenario));
   std::map<std::string, std::string, std::greater<>> substitutes;  // a secret before its prefix
   for (const auto& [name, value] : packed.values) {
     const bool is_allowed = std::ranges::count(choices.allowed, name) > 0;
-    for (const std::string& secret : secret_parts(name, value)) {
+    const bool is_private = referenced.contains(name) && !value.empty();
+    for (const std::string& secret : is_private ? std::vector{value} : secret_parts(name, value)) {
       (is_allowed ? packed.real_secrets : packed.made_up).insert(name);
       if (!is_allowed) substitutes.try_emplace(secret, made_up_like(secret, name));
     }
@@ -128,8 +140,11 @@ ScreenedFiles screen_files(const container::Census& census, const std::string& p
     }
     if (!is_own && !is_of_system(path) && !is_installed_code(path, head))
       screened.outside.push_back(path);
-    const std::set<std::string> secrets = secrets_in_file(head, file);
-    if (is_key || !secrets.empty())
+    std::set<std::string> secrets = secrets_in_file(head, file);
+    if (holds_settings(path)) {
+      for (const auto& [name, secret] : secrets_in_settings(head)) secrets.insert(name);
+    }
+    if (is_key || is_declared_secret_file(path) || !secrets.empty())
       screened.with_secrets.push_back(
           secrets.empty() ? path : fmt::format("{} ({})", path, join_with(secrets, ", ")));
   }

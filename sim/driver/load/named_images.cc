@@ -10,6 +10,7 @@
 #include "sim/core/check.h"
 #include "sim/image/account.h"
 #include "sim/image/image.h"
+#include "sim/image/store.h"
 #include "sim/programs/plan/program_plan.h"
 #include "sim/report/text.h"
 #include "sim/run/roles/program_roles.h"
@@ -19,17 +20,22 @@ namespace {
 
 constexpr std::string_view kImageLine = "# image ";
 
-void require_usable_image(const programs::ImagePlan& wanted, const ProgramCommand& command) {
+void require_usable_image(const programs::ImagePlan& wanted, const programs::RolePlan& role) {
   const auto image = container::load_image(wanted.name);
   container::account_of(wanted.user.empty() ? image->user : wanted.user, *image->files);
-  for (const auto& [target, mounted] : wanted.mounts) {
-    const auto source = std::filesystem::path(command.directory) / mounted;
-    if (host_view().mode_of(source) == 0)
-      throw ConfigError(fmt::format("there is no file {} to mount", source.string()));
-  }
-  if (image->entry_point.empty() && image->command.empty() && command.line.empty() &&
+  for (const std::string& group : role.further_groups)
+    container::account_of("0:" + group, *image->files);
+  if (image->entry_point.empty() && image->command.empty() && role.command.line.empty() &&
       wanted.entry_point.empty())
     throw ConfigError("neither the role nor its image has a command");
+}
+
+void require_mounted_files(const programs::RolePlan& role) {
+  for (const auto& [target, mount] : role.files.mounts) {
+    const auto source = std::filesystem::path(role.command.directory) / mount.source;
+    if (mount.type == programs::MountPlan::Type::kBind && host_view().mode_of(source) == 0)
+      throw ConfigError(fmt::format("there is no file {} to mount", source.string()));
+  }
 }
 
 }  // namespace
@@ -46,12 +52,14 @@ std::optional<Objection> missing_image(const Scenario& scenario) {
   const std::vector<programs::RolePlan> roles = programs::plan_of(scenario).roles;
   for (size_t i = 0; i < roles.size(); ++i) {
     try {
-      if (const auto& image = roles[i].image) require_usable_image(*image, roles[i].command);
+      if (const auto& image = roles[i].image) require_usable_image(*image, roles[i]);
+      require_mounted_files(roles[i]);
     } catch (const ConfigError& error) {
       return Objection{fmt::format("role[{}]", i),
                        fmt::format("{}: {}", roles[i].name(), plain(error.what()))};
     }
   }
+  if (!roles_with_images(scenario).empty()) container::trim_images();
   return std::nullopt;
 }
 

@@ -14,7 +14,7 @@ namespace seedbed {
 
 std::set<std::string> roles_with_images(const Scenario& scenario);
 
-// The first image that cannot be used. Blocks while images are fetched and unpacked.
+// The first image or mount that cannot be used. Blocks while images are fetched and unpacked.
 std::optional<Objection> missing_image(const Scenario& scenario);
 
 // By role. An image that cannot be read is left out.

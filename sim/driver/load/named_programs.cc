@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <filesystem>
 #include <fstream>
 #include <map>
@@ -10,15 +11,17 @@
 
 #include "sim/child/command.h"
 #include "sim/child/host/host_view.h"
-#include "sim/child/secrets/secrets.h"
+#include "sim/child/host/project.h"
 #include "sim/child/test_template.h"
 #include "sim/child/variables.h"
 #include "sim/core/check.h"
 #include "sim/core/hash.h"
 #include "sim/core/join.h"
 #include "sim/driver/load/named_images.h"
+#include "sim/driver/load/named_secrets.h"
 #include "sim/guest/guest.h"
 #include "sim/guest/trace/launch.h"
+#include "sim/programs/plan/program_plan.h"
 #include "sim/report/text.h"
 #include "sim/run/plan/subject.h"
 #include "sim/run/roles/composer_role.h"
@@ -91,6 +94,39 @@ std::string complaint_about_program(const CommandOfRole& named) {
                      join_with(named.role->package(), " "));
 }
 
+// True if a copy or a mount may supply the program. Only the node can then tell whether it runs.
+bool may_be_laid_out(const programs::RolePlan& role, const std::string& program) {
+  const std::filesystem::path start = role.command.directory;
+  const bool is_bare_name = program.find('/') == std::string::npos;
+  const std::string path =
+      (std::filesystem::path(role.files.directory) / program).lexically_normal();
+  const auto supplies_it = [&](const std::string& target, const std::filesystem::path& source) {
+    if (!is_bare_name) return target == "/" || lies_in(path, target);
+    return target.ends_with("/" + program) ||
+           S_ISREG(host_view().mode_of(start / source / program)) ||
+           S_ISREG(host_view().mode_of(start / source / "bin" / program));
+  };
+  return std::ranges::any_of(
+             role.files.copies,
+             [&](const auto& one) { return supplies_it(one.target, one.source); }) ||
+         std::ranges::any_of(role.files.mounts, [&](const auto& one) {
+           return supplies_it(one.first, one.second.source);
+         });
+}
+
+// `role` may be null.
+std::string complaint_about_program(const CommandOfRole& named, const programs::RolePlan* role) {
+  if (role != nullptr && role->image) return "";
+  std::string complaint = complaint_about_program(named);
+  const std::vector<std::string> words = words_of(named.command);
+  if (complaint.empty() || role == nullptr || words.empty()) return complaint;
+  if (may_be_laid_out(*role, words.front())) return "";
+  if (!role->container || !role->container->could_use_image) return complaint;
+  return fmt::format(
+      "{}. Otherwise the service needs its image ({}), which takes --images and Docker or Podman",
+      complaint, role->stands_in_for);
+}
+
 std::filesystem::path template_path(const run::Scenario& data, const run::Role& role,
                                     const run::RoleFile& file) {
   return std::filesystem::path(command_of(data, &role).directory) / file.template_();
@@ -145,9 +181,13 @@ std::map<std::string, std::string> hashes_of_named_files(const Scenario& scenari
 }  // namespace
 
 std::optional<Objection> missing_for_roles(const run::Scenario& data,
-                                           const std::set<std::string>& with_images) {
-  for (const CommandOfRole& named : commands_of_roles(data, with_images)) {
-    if (std::string complaint = complaint_about_program(named); !complaint.empty())
+                                           const programs::ProgramPlan* plan) {
+  for (const CommandOfRole& named : commands_of_roles(data, {})) {
+    const programs::RolePlan* role = nullptr;
+    for (size_t i = 0; plan != nullptr && i < plan->roles.size(); ++i) {
+      if (plan->roles[i].own == named.role) role = &plan->roles[i];
+    }
+    if (std::string complaint = complaint_about_program(named, role); !complaint.empty())
       return Objection{named.field, std::move(complaint)};
   }
   for (int i = 0; i < data.role_size(); ++i) {
@@ -178,17 +218,9 @@ std::optional<Objection> missing_for_servers(const Scenario& scenario) {
   }
   if (std::string complaint = complaint_about_test_template(data); !complaint.empty())
     return Objection{"test_template", std::move(complaint)};
-  if (auto missing = missing_for_roles(data, roles_with_images(scenario))) return missing;
+  const programs::ProgramPlan plan = programs::plan_of(scenario);
+  if (auto missing = missing_for_roles(data, &plan)) return missing;
   return missing_image(scenario);
-}
-
-void require_secrets(const Scenario& scenario) {
-  if (!subject_of(scenario).is_users_code) return;
-  const std::set<std::string> missing = missing_secrets(to_text(scenario));
-  if (missing.empty()) return;
-  throw ConfigError(fmt::format(
-      "the run needs the real value of {}, which no reproducer holds: set that variable",
-      join_with(missing, ", ")));
 }
 
 void require_servers(const Scenario& scenario, std::string_view file) {

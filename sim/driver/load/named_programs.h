@@ -11,6 +11,10 @@
 
 namespace seedbed {
 
+namespace programs {
+struct ProgramPlan;
+}
+
 // The first thing that this machine lacks for the scenario: the supervisor, a program or a
 // template. The sentence names the packages to install.
 std::optional<Objection> missing_for_servers(const Scenario& scenario);
@@ -22,12 +26,9 @@ void require_servers(const Scenario& scenario, std::string_view file = {});
 std::vector<std::string> changes_since_hash_lines(const Scenario& scenario,
                                                   std::string_view reproducer);
 
-// The first program or template of a role or a checker that cannot be used. The programs of the
-// roles `with_images` are not looked for.
+// The first program or template of a role or a checker that cannot be used. With a `plan`, the
+// programs in images and mounts are not looked for.
 std::optional<Objection> missing_for_roles(const run::Scenario& data,
-                                           const std::set<std::string>& with_images = {});
-
-// Throws ConfigError if the scenario refers to a secret that this machine lacks.
-void require_secrets(const Scenario& scenario);
+                                           const programs::ProgramPlan* plan = nullptr);
 
 }  // namespace seedbed

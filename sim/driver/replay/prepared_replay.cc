@@ -32,8 +32,11 @@ void find_ready_scenario(Reproducer& reproducer, const DriverContext& context) {
 
 // A bundle's scenario has the texts of its templates, which would hide an edit of them.
 void use_present_templates(const run::Scenario& present, run::Scenario& packed) {
-  for (int i = 0; i < std::min(present.role_size(), packed.role_size()); ++i)
-    *packed.mutable_role(i)->mutable_file() = present.role(i).file();
+  for (run::Role& role : *packed.mutable_role()) {
+    for (const run::Role& now : present.role()) {
+      if (now.name() == role.name()) *role.mutable_file() = now.file();
+    }
+  }
 }
 
 void turn_to_present_code(PreparedReplay& ready, const std::string& path,
@@ -83,7 +86,7 @@ PreparedReplay prepare_replay(const StoredReproducer& stored, const ReplayPurpos
 
   const std::string text = to_text(reproducer.scenario);
   // Loading a Compose file teaches this process the secrets of its env files.
-  if (!missing_secrets(text).empty()) remark_on_scenario(reproducer, context);
+  if (!referenced_secrets(text).empty()) remark_on_scenario(reproducer, context);
   treat_as_public(text);
 
   if (repeat == nullptr) {

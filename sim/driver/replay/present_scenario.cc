@@ -22,10 +22,13 @@ PresentScenario load_origin(const Reproducer& reproducer, const DriverContext& c
   CHECK(context.load_scenario != nullptr);
   const ScenarioOrigin& origin = reproducer.origin;
   const std::string& name = reproducer.scenario.name;
-  PresentScenario present =
-      context.load_scenario({.wanted = origin.by_name ? name : origin.file,
-                             .settings = origin.settings,
-                             .made_up_secrets = made_up_secrets_of(reproducer.scenario)});
+  Variables stored = made_up_secrets_of(reproducer.scenario);
+  // A private value that this machine lacks must not pass for an unset variable.
+  for (const std::string& variable : referenced_secrets(to_text(reproducer.scenario)))
+    stored.try_emplace(variable, reference_to_secret(variable));
+  PresentScenario present = context.load_scenario({.wanted = origin.by_name ? name : origin.file,
+                                                   .settings = origin.settings,
+                                                   .made_up_secrets = stored});
   present.scenario.name = name;
   return present;
 }

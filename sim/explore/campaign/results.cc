@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <set>
 
+#include "sim/run/roles/hidden_crashes.h"
+
 namespace seedbed {
 
 void add_to(Tally& tally, std::string_view name, uint64_t count) {
@@ -38,7 +40,13 @@ void ScenarioTotals::add(const RunRecord& run) {
     // An explorer need not use the faults that the scenario asks for.
     if (run.ending != Ending::kExplored) add_to(fault_runs, name, 1);
   }
-  for (const auto& [name, count] : run.probes) add_to(probes, name, count);
+  for (const auto& [name, count] : run.probes) {
+    if (!is_hidden_crash(name)) add_to(probes, name, count);
+  }
+  for (HiddenCrash& crash : hidden_crashes_in(run.probes)) {
+    if (run.ending != Ending::kExplored) crash.seed = run.seed;  // no seed repeats a guided trial
+    add_hidden_crash(crash, probes);
+  }
   for (const auto& [name, count] : run.looked) add_to(looked, name, count);
   for (const auto& [name, count] : run.gap_signs) add_to(gap_signs, name, count);
   if (run.strategy.empty()) return;

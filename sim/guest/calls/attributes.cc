@@ -116,6 +116,7 @@ Outcome sys_umask(const Call& call) {
 }  // namespace
 
 int64_t store_attributes(const Call& call, Location file, mode_t mode, Attributes attributes) {
+  require_writable_mount(call, file);
   attributes.changed = call.kernel.now(ClockKind::kWall);
   file_system_for_change(call, file).set_attributes(call, file, mode, attributes);
   notify_both(call.files(), file, IN_ATTRIB);

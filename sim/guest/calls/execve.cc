@@ -67,7 +67,7 @@ std::vector<std::string> interpreter_words(const std::string& head) {
 std::optional<Location> find_loader(const Call& call, const Location& file) {
   const PackedHost* const packed = PackedHost::active();
   const bool is_elsewhere =
-      packed != nullptr ? packed->program_of(file) == nullptr : call.files().own_root() != nullptr;
+      packed != nullptr ? packed->program_of(file) == nullptr : call.files().is_in_image();
   const std::string path = is_elsewhere ? loader_named_by(file) : "";
   if (path.empty()) return std::nullopt;
   Location loader = locate_text(call, AT_FDCWD, path, Follow::kYes);

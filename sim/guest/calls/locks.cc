@@ -110,6 +110,7 @@ Outcome lock_record(const Call& call) {
   const int command = call.integer(1);
   const auto raw = call.read<struct flock>(call[2]);
   LockRequest request{.file = file.id, .lock = decode_lock(call, raw)};
+  if (call.files().common_disk() != nullptr) request.container = &call.files();
   if (command == F_GETLK || command == F_SETLK || command == F_SETLKW) {
     request.lock.process = call.process.id;
   } else if (raw.l_pid != 0) {

@@ -1,7 +1,9 @@
 // Reading the attributes of files and file systems.
 #include <fcntl.h>
+#include <linux/magic.h>
 #include <sys/stat.h>
 #include <sys/statfs.h>
+#include <sys/statvfs.h>
 #include <sys/sysmacros.h>
 
 #include "sim/guest/call_log.h"
@@ -9,6 +11,7 @@
 #include "sim/guest/calls/table.h"
 #include "sim/guest/files/open_file.h"
 #include "sim/guest/files/permissions.h"
+#include "sim/guest/root/root_files.h"
 
 namespace seedbed::guest {
 namespace {
@@ -120,11 +123,14 @@ Outcome sys_faccessat2(const Call& call) {
     who.user.effective = who.user.real;
     who.group.effective = who.group.real;
   }
+  if ((wanted & W_OK) != 0) require_writable_mount(call, file);
   if (!may_access(call, who, file, wanted)) return -EACCES;
   if (&file_system_of(file) != &host_files() || S_ISLNK(file.mode) || file.packed != nullptr)
     return 0;
+  // Changes are private, and a copy of a Dockerfile may have been made executable.
+  const int decided = call.files().root_files() == nullptr ? W_OK : W_OK | X_OK;
   return host_result(access(file.host_path().c_str(),
-                            call.files().is_shared(file.path) ? wanted : wanted & ~W_OK));
+                            call.files().is_shared(file.path) ? wanted : wanted & ~decided));
 }
 
 Outcome sys_readlinkat(const Call& call) {
@@ -140,13 +146,16 @@ Outcome describe_file_system(const Call& call, const Location& file) {
   constexpr int kFlagsAreValid = 0x20;  // otherwise statvfs(3) reads /proc/mounts
   const FileSystemStatus status = file_system_over(call, file).status(call);
   struct statfs system {};
-  system.f_type = status.type;
+  const RootFiles* const root = call.files().root_files();
+  const auto* const mount = root == nullptr ? nullptr : root->mount_around(file.path);
+  const bool is_tmpfs = mount != nullptr && mount->second.kind == Mount::Kind::kTmpfs;
+  system.f_type = is_tmpfs ? TMPFS_MAGIC : status.type;
   system.f_bsize = system.f_frsize = kPageBytes;
   system.f_blocks = status.total_bytes / kPageBytes;
   system.f_bfree = system.f_bavail = status.free_bytes / kPageBytes;
   system.f_files = system.f_ffree = 1 << 24;
   system.f_namelen = 255;
-  system.f_flags = kFlagsAreValid;
+  system.f_flags = kFlagsAreValid | (call.files().is_read_only(file.path) ? ST_RDONLY : 0);
   call.write(call[1], system);
   return 0;
 }

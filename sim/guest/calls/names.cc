@@ -5,9 +5,9 @@
 
 #include "sim/guest/calls/paths.h"
 #include "sim/guest/calls/table.h"
-#include "sim/guest/data/data_directory.h"
 #include "sim/guest/files/inotify.h"
 #include "sim/guest/files/permissions.h"
+#include "sim/guest/root/root_files.h"
 
 namespace seedbed::guest {
 namespace {
@@ -53,13 +53,30 @@ Outcome sys_mknodat(const Call& call) {
                      type | (call[2] & ALLPERMS));
 }
 
+// The target of the innermost mount around `location`; empty if there is none.
+std::string mount_point_of(const Call& call, const Location& location) {
+  const RootFiles* const root = call.files().root_files();
+  if (root == nullptr || !call.kernel.options.rules.has_mount_points) return "";
+  const auto* const mount = root->mount_around(location.path);
+  return mount == nullptr ? "" : mount->first;
+}
+
+bool is_mount_point(const Call& call, const Location& location) {
+  return call.files().disk_folders().contains(location.path) ||
+         mount_point_of(call, location) == location.path;
+}
+
+bool are_in_one_mount(const Call& call, const Location& one, const Location& other) {
+  return &file_system_over(call, one) == &file_system_over(call, other) &&
+         mount_point_of(call, one) == mount_point_of(call, other);
+}
+
 Outcome sys_linkat(const Call& call) {
   const int flags = call.flags(4, AT_SYMLINK_FOLLOW | AT_EMPTY_PATH);
   Location file = locate_with_flags(
       call, (flags & AT_SYMLINK_FOLLOW) != 0 ? flags : flags | AT_SYMLINK_NOFOLLOW);
   Location name = locate_new(call, call.integer(2), call[3], S_IFREG);
-  if (!file.exists() || &file_system_over(call, file) != &file_system_over(call, name))
-    return -EXDEV;
+  if (!file.exists() || !are_in_one_mount(call, file, name)) return -EXDEV;
   require_change_of_name(call, name);
   if (S_ISDIR(file.mode)) return -EPERM;
   if (file.is_unlinked() && !file.inode->is_linkable) return -ENOENT;
@@ -71,11 +88,6 @@ Outcome sys_linkat(const Call& call) {
     note_change_of_name(call, {name.path, file.mode, file.inode}, {IN_CREATE});
     return 0;
   });
-}
-
-bool is_mount_point(const Call& call, const Location& location) {
-  const DataDirectory* const data = call.kernel.options.data.get();
-  return data != nullptr && data->is_mount_point(location.path);
 }
 
 // For a name that a call removes, or replaces.
@@ -153,7 +165,7 @@ Outcome sys_renameat2(const Call& call) {
   if (!from.is_ordinary()) return -EBUSY;
   if (!to.is_ordinary()) return may_replace ? -EBUSY : -EEXIST;
   if (is_mount_point(call, from.file) || is_mount_point(call, to.file)) return -EBUSY;
-  if (&file_system_over(call, from.file) != &file_system_over(call, to.file)) return -EXDEV;
+  if (!are_in_one_mount(call, from.file, to.file)) return -EXDEV;
   if (!from.file.exists()) return -ENOENT;
   if (to.file.exists() && !may_replace) return -EEXIST;
   if ((from.has_final_slash || to.has_final_slash) && !S_ISDIR(from.file.mode)) return -ENOTDIR;

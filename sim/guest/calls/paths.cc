@@ -91,7 +91,7 @@ DirectoryEntry locate_entry(const Call& call, int directory, Address path) {
 }
 
 bool kernel_finds(const Call& call, const std::string& path, const Location& location) {
-  if (call.files().own_root() != nullptr || call.files().closed() != nullptr) return false;
+  if (call.files().root_files() != nullptr || call.files().closed() != nullptr) return false;
   if (PackedHost::active() != nullptr) {  // what the machine that packed the bundle would say
     const Command* const command = call.process.command.get();
     return !location.packed_as.empty() && !path.starts_with("/proc/") &&

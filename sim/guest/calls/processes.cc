@@ -78,7 +78,7 @@ bool is_at_process_limit(const Call& call) {
   rlim_t count = 0;
   for (const auto& process : call.kernel.processes) {
     if (process->credentials.user.real != user) continue;
-    const bool is_zombie = process->status && process->parent != kInitProcess;
+    const bool is_zombie = process->status && process->parent != call.kernel.outside_parent();
     count += is_zombie ? 1 : call.kernel.threads_of(*process).size();
   }
   return count >= limit;

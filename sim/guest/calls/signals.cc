@@ -47,12 +47,18 @@ int64_t send_if_permitted(const Call& call, Process& target, const siginfo_t& in
 Outcome sys_kill(const Call& call) {
   const int64_t target = call.integer(0);
   const siginfo_t info = signal_from(call.process, signal_number(call, 1), SI_USER);
-  if (target == kInitProcess) return call.process.capabilities.has(CAP_KILL) ? 0 : -EPERM;
+  if (target == kInitProcess && !call.kernel.has_own_init()) {
+    Process* const main = call.kernel.process_behind_init();
+    if (main != nullptr && info.si_signo != SIGKILL && info.si_signo != SIGSTOP)
+      return send_if_permitted(call, *main, info);
+    return call.process.capabilities.has(CAP_KILL) ? 0 : -EPERM;
+  }
   if (target > 0) return send_if_permitted(call, named_process(call, call.integer(0)), info);
   const int64_t group = target == 0 ? call.process.group : -target;
   int64_t result = -ESRCH;
   for (const auto& process : call.kernel.processes) {
-    if (target == -1 ? process.get() == &call.process : process->group != group) continue;
+    const bool is_spared = process.get() == &call.process || process->id == kInitProcess;
+    if (target == -1 ? is_spared : process->group != group) continue;
     const int64_t sent = send_if_permitted(call, *process, info);
     if (result != 0) result = target == -1 ? 0 : sent;
   }

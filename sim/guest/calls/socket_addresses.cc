@@ -21,8 +21,9 @@ bool names_file(const net::SocketAddress& address) {
 }
 
 // A socket is found by its file, so that renaming or linking the file works.
-std::string key_of(FileId file) {
-  return fmt::format("{}:{}", static_cast<int>(file.device), file.number);
+void set_socket_file(net::SocketAddress& address, FileId file) {
+  address.key = fmt::format("{}:{}", static_cast<int>(file.device), file.number);
+  address.is_on_disk = file.device == FileId::Device::kDisk;
 }
 
 }  // namespace
@@ -65,7 +66,7 @@ net::SocketAddress read_destination(const Call& call, const Buffer& buffer) {
   if (!file.exists() || (S_ISSOCK(file.mode) && file.inode == nullptr)) throw CallError{ENOENT};
   if (!S_ISSOCK(file.mode)) throw CallError{ECONNREFUSED};
   require_access(call, file, W_OK);
-  address.key = key_of(file.id());
+  set_socket_file(address, file.id());
   return address;
 }
 
@@ -83,7 +84,7 @@ Outcome bind_to_address(const Call& call, const std::shared_ptr<net::Socket>& so
     if (file.exists() && (file.inode != nullptr || !S_ISSOCK(file.mode))) return -EADDRINUSE;
     return create_file(call, {.path = file.path, .is_virtual = file.is_virtual},
                        S_IFSOCK | socket->permissions, [=](const Location& created) mutable {
-                         address.key = key_of(created.id());
+                         set_socket_file(address, created.id());
                          return socket->bind(address);
                        });
   }

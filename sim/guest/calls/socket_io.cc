@@ -175,7 +175,10 @@ Outcome run_transfer(const Call& call, const std::shared_ptr<Transfer>& transfer
   wait.attempt = [call, transfer, result_of, deadline = wait.deadline] {
     const Outcome before = transfer->partial();
     Outcome result = transfer->attempt();
-    call.kernel.has_moved_bytes |= transfer->partial() != before;
+    if (transfer->partial() != before) {
+      call.kernel.has_moved_bytes = true;
+      ++call.kernel.progress_without_call;
+    }
     if (!result && deadline && call.kernel.time_until(*deadline) <= Duration::zero())
       result = transfer->partial();
     return result_of(finish_transfer(*transfer, result));

@@ -65,7 +65,7 @@ Outcome collect_child(const Call& call, const ChildWait& wait) {
     const int64_t result = wait.report(*child, child->status ? *child->status : *child->job_status);
     if (wait.has(WNOWAIT)) return result;
     child->job_status.reset();
-    if (child->status) child->parent = kInitProcess;
+    if (child->status) child->parent = call.kernel.outside_parent();
     call.kernel.needs_sweep = true;
     return result;
   }

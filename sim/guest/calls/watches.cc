@@ -16,8 +16,11 @@ Inotify& inotify_of(const Call& call) {
 Outcome sys_inotify_init1(const Call& call) {
   const int flags = call.flags(0, IN_CLOEXEC | IN_NONBLOCK);
   const auto inotify = std::make_shared<Inotify>();
-  std::erase_if(call.files().watchers, [](const auto& watcher) { return watcher.expired(); });
-  call.files().watchers.push_back(inotify);
+  for (FileTree* const files : {&call.files(), call.files().common_disk()}) {
+    if (files == nullptr) continue;
+    std::erase_if(files->watchers, [](const auto& watcher) { return watcher.expired(); });
+    files->watchers.push_back(inotify);
+  }
   return call.install(inotify, flags);
 }
 

@@ -44,23 +44,22 @@ CachedFile copy_of_host_file(const Location& location, uint64_t max_bytes) {
 
 }  // namespace
 
-DataDirectory::DataDirectory(Storage& storage, std::shared_ptr<FileTree> files,
-                             const std::set<std::string>& folders)
-    : storage_(storage), files_(std::move(files)) {
+DataDirectory::DataDirectory(Storage& storage, std::shared_ptr<FileTree> names)
+    : storage_(storage), names_(std::move(names)) {
   const ChildDoor door;
-  // A folder comes before those below it.
-  for (const std::string& folder : folders) {
-    if (!covers(folder)) mount_points_.insert(folder);
+  for (const auto& [folder, on_disk] : names_->disk_folders()) {
+    names_->forget_below(folder);
+    names_->forget(folder);
   }
-  for (const std::string& folder : mount_points_) {
-    files_->forget_below(folder);
-    files_->forget(folder);
-  }
-  for (const std::string& path : storage_.adopted_paths()) files_->hide(path);
+  for (const std::string& path : storage_.adopted_paths()) names_->hide(path);
   for (const auto& [path, file] : storage_.cached_files()) add_name(path, file);
+}
+
+void DataDirectory::attach(FileTree& files, const std::set<std::string>& folders) {
+  const ChildDoor door;
   for (const std::string& folder : folders) {
     try {
-      mount(folder);
+      mount(files, folder);
     } catch (const CallError& error) {
       throw ChildFailure(fmt::format("cannot have {} on its disk ({}): a data_path names a folder",
                                      folder, std::strerror(error.number)));
@@ -68,37 +67,43 @@ DataDirectory::DataDirectory(Storage& storage, std::shared_ptr<FileTree> files,
   }
 }
 
-void DataDirectory::mount(const std::string& folder) {
+void DataDirectory::mount(FileTree& files, const std::string& folder) {
   if (folder == "/") return;
-  mount(directory_of(folder));
-  Location location = files_->resolve(folder, Follow::kNo, {});
+  mount(files, directory_of(folder));
+  Location location = files.resolve(folder, Follow::kNo, {});
   if (location.exists() && !S_ISDIR(location.mode)) throw CallError{ENOTDIR};
   constexpr mode_t kMode = S_IFDIR | S_IRWXU;
-  if (!covers(folder)) {
-    if (!location.exists()) files_->create(location, kMode, {});
+  const std::string on_disk = files.path_on_disk(folder);
+  if (on_disk.empty()) {
+    if (!location.exists()) files.create(location, kMode, {});
   } else if (location.exists()) {
-    adopt(location);
-  } else if (!storage_.adopted_paths().contains(folder)) {
-    add_name(folder, storage_.adopt(folder, {.mode = kMode}));
+    adopt(files, location);
+  } else if (!storage_.adopted_paths().contains(on_disk)) {
+    add_initial_file(on_disk, CachedFile{.mode = kMode});
   }
 }
 
-bool DataDirectory::covers(const std::string& path) const {
-  return std::any_of(mount_points_.begin(), mount_points_.end(),
-                     [&](const std::string& folder) { return is_within(path, folder); });
+void DataDirectory::add_initial_file(const std::string& path, const CachedFile& file) {
+  add_name(path, storage_.adopt(path, file));
 }
 
-void DataDirectory::adopt(Location& location) {
-  if (location.inode != nullptr || is_within(location.path, kDataDirectory)) return;
-  if (!is_mount_point(location.path)) {
-    Location folder = files_->resolve(directory_of(location.path), Follow::kNo, {});
-    adopt(folder);
+void DataDirectory::add_initial_file(const std::string& path, const Location& original) {
+  CachedFile file = copy_of_host_file(original, storage_.capacity_bytes());
+  file.shows_host = false;
+  add_initial_file(path, file);
+}
+
+void DataDirectory::adopt(FileTree& files, Location& location) {
+  if (location.inode != nullptr) return;
+  if (!files.disk_folders().contains(location.path)) {
+    Location folder = files.parent_of(location);
+    adopt(files, folder);
   }
   if (!location.exists()) return;
-  const uint64_t space = S_ISREG(location.mode) ? storage_.space().total_bytes : 0;
-  add_name(location.path, storage_.adopt(location.path, copy_of_host_file(location, space)));
-  location = files_->resolve(location.path, Follow::kNo, {});
-  files_->note_copy(location);
+  add_initial_file(files.path_on_disk(location.path),
+                   copy_of_host_file(location, storage_.capacity_bytes()));
+  location = files.own_file_at(location.path);
+  files.note_copy(location);
 }
 
 bool DataDirectory::is_empty() const {
@@ -125,16 +130,18 @@ std::shared_ptr<Inode> DataDirectory::inode_of(const std::shared_ptr<CachedFile>
 }
 
 void DataDirectory::add_name(const std::string& path, const std::shared_ptr<CachedFile>& file) {
-  files_->link({.inode = inode_of(file)}, {.path = path});
+  names_->link({.inode = inode_of(file)}, {.path = path});
 }
 
-std::shared_ptr<DiskTurn> DataDirectory::queue_turn(int thread, const FileHandle* writer) {
-  auto turn = std::make_shared<DiskTurn>(DiskTurn{.thread = thread, .writer = writer});
+std::shared_ptr<DiskTurn> DataDirectory::queue_turn(const Kernel& kernel, int thread,
+                                                    const FileHandle* writer) {
+  auto turn =
+      std::make_shared<DiskTurn>(DiskTurn{.kernel = &kernel, .thread = thread, .writer = writer});
   turns_.push_back(turn);
   return turn;
 }
 
-std::shared_ptr<DiskTurn> DataDirectory::current_turn() {
+std::shared_ptr<DiskTurn> DataDirectory::current_turn(const Kernel* kernel) {
   std::vector<const FileHandle*> busy;
   for (auto entry = turns_.begin(); entry != turns_.end();) {
     std::shared_ptr<DiskTurn> turn = entry->lock();
@@ -142,9 +149,11 @@ std::shared_ptr<DiskTurn> DataDirectory::current_turn() {
       entry = turns_.erase(entry);
       continue;
     }
+    const bool is_passed =
+        turn->state == DiskTurn::State::kQueued && kernel != nullptr && turn->kernel != kernel;
     if (turn->state == DiskTurn::State::kSyncing) {
       if (turn->writer != nullptr) busy.push_back(turn->writer);
-    } else if (std::find(busy.begin(), busy.end(), turn->writer) == busy.end()) {
+    } else if (!is_passed && std::find(busy.begin(), busy.end(), turn->writer) == busy.end()) {
       return turn;
     }
     ++entry;
@@ -152,8 +161,8 @@ std::shared_ptr<DiskTurn> DataDirectory::current_turn() {
   return nullptr;
 }
 
-void DataDirectory::start_turn() {
-  const std::shared_ptr<DiskTurn> turn = current_turn();
+void DataDirectory::start_turn(const Kernel& kernel) {
+  const std::shared_ptr<DiskTurn> turn = current_turn(&kernel);
   CHECK(turn != nullptr && turn->state == DiskTurn::State::kQueued && !turn->operations.empty());
   turn->state = DiskTurn::State::kStarted;
   // It stays the current turn, even if one that it has passed can begin.
@@ -183,16 +192,21 @@ void DataDirectory::complete(const FileOperation& operation, int error) {
   turn->operations.pop_front();
   turn->error = error;
   if (error != 0) turn->operations.clear();
-  if (!turn->operations.empty()) ready_.push_back(turn);
+  const bool is_awaited = turn.use_count() > 1;  // so its thread still exists
+  if (!turn->operations.empty()) {
+    ready_.push_back(turn);
+  } else if (turn->end_early && is_awaited) {
+    turn->end_early(*turn);
+  }
 }
 
 void DataDirectory::apply(const FileOperation& operation) {
-  const auto at = [&](const std::string& path) { return files_->resolve(path, Follow::kNo, {}); };
+  const auto at = [&](const std::string& path) { return names_->own_file_at(path); };
   switch (operation.kind) {
     case FileOperation::Kind::kCreate:
     case FileOperation::Kind::kLink: return add_name(operation.to, operation.file);
-    case FileOperation::Kind::kRemove: return files_->remove(at(operation.from));
-    case FileOperation::Kind::kRename: return files_->rename(at(operation.from), at(operation.to));
+    case FileOperation::Kind::kRemove: return names_->remove(at(operation.from));
+    case FileOperation::Kind::kRename: return names_->rename(at(operation.from), at(operation.to));
     case FileOperation::Kind::kWrite:
     case FileOperation::Kind::kResize:
     case FileOperation::Kind::kAllocate:
@@ -223,7 +237,7 @@ void DataDirectory::copy_to_host(Inode& inode, bool is_writable) {
   shown.is_writable |= is_writable;
   allows_stores_ |= is_writable;
   if (std::exchange(shown.has_copy, true)) return;
-  files_->provide_content(inode);
+  names_->provide_content(inode);
   HostCopy(inode.content).fill(inode.cached->content);
 }
 

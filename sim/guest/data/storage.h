@@ -97,6 +97,7 @@ class Storage {
   virtual bool store(const std::shared_ptr<CachedFile>& file, uint64_t offset,
                      std::string_view bytes) = 0;
   virtual Space space() const = 0;
+  virtual uint64_t capacity_bytes() const = 0;
   virtual FileSystemType type() const = 0;
 };
 

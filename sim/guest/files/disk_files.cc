@@ -142,7 +142,10 @@ class DiskFiles final : public FileSystem {
                  const Finish& finish) const override {
     const std::shared_ptr<CachedFile> file = new_cached_file(call, wanted);
     file->target = absent.target;
-    return use_disk(call, {{.kind = DataKind::kCreate, .file = file, .to = absent.path}}, finish);
+    return use_disk(
+        call,
+        {{.kind = DataKind::kCreate, .file = file, .to = call.files().path_on_disk(absent.path)}},
+        finish);
   }
 
   std::shared_ptr<Inode> create_unnamed(const Call& call, const NewFile& wanted) const override {
@@ -151,21 +154,29 @@ class DiskFiles final : public FileSystem {
 
   Outcome link(const Call& call, const Location& file, const Location& absent,
                const Finish& finish) const override {
-    return use_disk(
-        call, {{.kind = DataKind::kLink, .file = file.inode->cached, .to = absent.path}}, finish);
+    return use_disk(call,
+                    {{.kind = DataKind::kLink,
+                      .file = file.inode->cached,
+                      .to = call.files().path_on_disk(absent.path)}},
+                    finish);
   }
 
   Outcome remove(const Call& call, const Location& file, const Finish& finish) const override {
-    return use_disk(
-        call, {{.kind = DataKind::kRemove, .file = file.inode->cached, .from = file.path}}, finish);
+    return use_disk(call,
+                    {{.kind = DataKind::kRemove,
+                      .file = file.inode->cached,
+                      .from = call.files().path_on_disk(file.path)}},
+                    finish);
   }
 
   Outcome rename(const Call& call, const Location& from, const Location& to,
                  const Finish& finish) const override {
-    return use_disk(
-        call,
-        {{.kind = DataKind::kRename, .file = from.inode->cached, .from = from.path, .to = to.path}},
-        finish);
+    return use_disk(call,
+                    {{.kind = DataKind::kRename,
+                      .file = from.inode->cached,
+                      .from = call.files().path_on_disk(from.path),
+                      .to = call.files().path_on_disk(to.path)}},
+                    finish);
   }
 };
 

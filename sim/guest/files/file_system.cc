@@ -24,10 +24,10 @@ const FileSystem& file_system_of(const Location& file) {
 
 const FileSystem& file_system_over(const Call& call, const Location& location) {
   if (location.is_virtual || location.inode != nullptr) return file_system_of(location);
-  const DataDirectory* const data = call.kernel.options.data.get();
-  if (data != nullptr && is_within(location.path, kDataDirectory)) return disk_files();
+  const bool is_on_disk = call.files().is_on_disk(location.path);
+  if (is_on_disk && is_within(location.path, kDataDirectory)) return disk_files();
   if (call.files().is_shared(location.path)) return host_files();
-  return data != nullptr && data->covers(location.path) ? disk_files() : private_files();
+  return is_on_disk ? disk_files() : private_files();
 }
 
 const FileSystem& file_system_for_change(const Call& call, Location& location, Copy copy) {
@@ -38,7 +38,7 @@ const FileSystem& file_system_for_change(const Call& call, Location& location, C
   if (copy == Copy::kWhole || &system == &disk_files())
     note_use_of_content(location, call.kernel.options.log.get());
   if (&system == &disk_files()) {
-    call.kernel.options.data->adopt(location);
+    call.kernel.options.data->adopt(call.files(), location);
   } else if (location.exists()) {
     call.files().make_private(location, copy == Copy::kWhole);
   }

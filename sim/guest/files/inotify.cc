@@ -20,7 +20,13 @@ std::string encode_event(int watch, const FileEvent& event) {
   return std::string(reinterpret_cast<const char*>(header.data()), kHeaderBytes) + name;
 }
 
+bool is_watched(const FileTree& files) {
+  return !(files.common_disk() == nullptr ? files : *files.common_disk()).watchers.empty();
+}
+
 void notify_watchers(const FileTree& files, FileId file, const FileEvent& event) {
+  if (file.device == FileId::Device::kDisk && files.common_disk() != nullptr)
+    return notify_watchers(*files.common_disk(), file, event);
   for (const std::weak_ptr<Inotify>& weak : files.watchers) {
     if (const auto watcher = weak.lock()) watcher->notify(file, event);
   }
@@ -82,20 +88,20 @@ int64_t Inotify::readable_bytes() const {
 }
 
 void notify_directory(const FileTree& files, const Location& file, FileEvent event) {
-  if (files.watchers.empty() || file.path == "/") return;
+  if (!is_watched(files) || file.path == "/") return;
   if (S_ISDIR(file.mode)) event.mask |= IN_ISDIR;
   event.name = file.path.substr(file.path.rfind('/') + 1);
   notify_watchers(files, files.id_at(directory_of(file.path)), event);
 }
 
 void notify_file(const FileTree& files, const Location& file, uint32_t mask) {
-  if (files.watchers.empty()) return;
+  if (!is_watched(files)) return;
   if (S_ISDIR(file.mode) && mask != IN_MOVE_SELF && mask != IN_DELETE_SELF) mask |= IN_ISDIR;
   notify_watchers(files, file.id(), {mask});
 }
 
 void notify_both(const FileTree& files, const Location& file, uint32_t mask) {
-  if (files.watchers.empty()) return;
+  if (!is_watched(files)) return;
   const Location current = files.current(file);
   notify_directory(files, current, {.mask = mask, .is_unlinked = current.is_unlinked()});
   notify_file(files, current, mask);

@@ -12,7 +12,8 @@ std::optional<FileLock> LockTable::conflict(const LockRequest& request,
        ++entry) {
     const std::shared_ptr<HeldLocks> owner = entry->second.lock();
     if (owner == nullptr || owner.get() == own) continue;
-    for (const FileLock& held : owner->locks) {
+    for (FileLock held : owner->locks) {
+      if (owner->container != request.container && held.process > 0) held.process = 0;
       const bool overlaps = held.first <= wanted.last && wanted.first <= held.last;
       if (overlaps && (held.type == F_WRLCK || wanted.type == F_WRLCK)) return held;
     }
@@ -26,7 +27,7 @@ void LockTable::apply(const LockRequest& request, std::shared_ptr<HeldLocks>& ow
     sweep_at_ = 2 * owners_.size();
   }
   if (own == nullptr) {
-    own = std::make_shared<HeldLocks>();
+    own = std::make_shared<HeldLocks>(HeldLocks{.container = request.container});
     owners_.emplace(std::pair(request.file, request.kind), own);
   }
   const FileLock& wanted = request.lock;

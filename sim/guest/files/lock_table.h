@@ -19,6 +19,8 @@
 
 namespace seedbed::guest {
 
+class FileTree;
+
 struct FileLock {
   static constexpr int64_t kEndOfFile = std::numeric_limits<int64_t>::max();
 
@@ -31,6 +33,7 @@ struct FileLock {
 // The locks of one owner on one file, in order. They do not overlap.
 struct HeldLocks {
   std::vector<FileLock> locks;
+  const FileTree* container = nullptr;  // as in LockRequest
 };
 
 struct LockRequest {
@@ -40,6 +43,8 @@ struct LockRequest {
   FileId file;
   Kind kind = Kind::kRecord;
   FileLock lock;
+  // Set if several containers have the file. To the others, the process of a lock has the id 0.
+  const FileTree* container = nullptr;
 };
 
 class LockTable {

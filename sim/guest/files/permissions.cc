@@ -10,6 +10,11 @@ FileOwner owner_of(const Call& call, const Location& file) {
 }
 
 void set_owner(const Call& call, FileOwner owner, Attributes& attributes) {
+  if (call.files().common_disk() != nullptr) {  // the other nodes may start with other users
+    attributes.user = owner.user;
+    attributes.group = owner.group;
+    return;
+  }
   const Credentials& start = call.kernel.options.credentials;
   attributes.user = owner.user == start.user.real ? std::nullopt : std::optional(owner.user);
   attributes.group = owner.group == start.group.real ? std::nullopt : std::optional(owner.group);
@@ -33,7 +38,14 @@ bool may_access(const Call& call, const Credentials& who, const Location& file, 
   return (wanted & ~(file.mode >> shift)) == 0;
 }
 
+void require_writable_mount(const Call& call, const Location& file) {
+  const bool is_stored = S_ISREG(file.mode) || S_ISDIR(file.mode) || S_ISLNK(file.mode);
+  if (is_stored && !file.is_unlinked() && call.files().is_read_only(file.path))
+    throw CallError{EROFS};
+}
+
 void require_access(const Call& call, const Location& file, int wanted) {
+  if ((wanted & W_OK) != 0) require_writable_mount(call, file);
   if (!may_access(call, call.process.credentials, file, wanted)) throw CallError{EACCES};
 }
 

@@ -22,6 +22,8 @@ bool acts_as_owner(const Call& call, const Location& file);
 // `wanted` has the bits R_OK, W_OK and X_OK.
 bool may_access(const Call& call, const Credentials& who, const Location& file, int wanted);
 void require_access(const Call& call, const Location& file, int wanted);
+// Devices, sockets and FIFOs can be written even in a read-only mount.
+void require_writable_mount(const Call& call, const Location& file);
 // For a call that adds, replaces or removes the name of `file`, which may be absent.
 void require_change_of_name(const Call& call, const Location& file);
 

@@ -11,7 +11,7 @@ namespace seedbed::guest::net {
 
 std::optional<std::string> resolver_file(const NetworkStack& stack, std::string_view path) {
   if (!path.starts_with("/etc/")) return std::nullopt;
-  if (path == "/etc/hosts") {
+  if (path == kHostsFile) {
     // Only the name server has IPv6 addresses, so a program that takes either version gets IPv4.
     std::string text = "127.0.0.1 localhost\n";
     const StackOptions& options = stack.options();

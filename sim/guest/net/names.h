@@ -10,6 +10,8 @@ namespace seedbed::guest::net {
 
 class NetworkStack;
 
+inline constexpr const char* kHostsFile = "/etc/hosts";
+
 // The content of the file at the absolute `path`; nothing if it is no such file.
 std::optional<std::string> resolver_file(const NetworkStack& stack, std::string_view path);
 

@@ -27,9 +27,10 @@ class NetworkStack;
 
 struct SocketAddress {
   int family = AF_UNSPEC;
-  Endpoint endpoint;  // AF_INET and AF_INET6. For AF_NETLINK, `address` is the port id.
-  std::string path;   // AF_UNIX; an abstract name begins with a zero byte
-  std::string key;    // AF_UNIX: identifies the socket file, or is the abstract name
+  Endpoint endpoint;        // AF_INET and AF_INET6. For AF_NETLINK, `address` is the port id.
+  std::string path;         // AF_UNIX; an abstract name begins with a zero byte
+  std::string key;          // AF_UNIX: identifies the socket file, or is the abstract name
+  bool is_on_disk = false;  // AF_UNIX: the socket file is
 };
 
 // Fields of a datagram's IP header. A sender leaves a field empty to use its socket's option.

@@ -113,7 +113,10 @@ class NetworkStack {
   void send_datagram(Packet datagram);
 
   // The bound Unix sockets, by SocketAddress::key.
-  std::map<std::string, std::weak_ptr<Socket>> unix_sockets;
+  using UnixSockets = std::map<std::string, std::weak_ptr<Socket>>;
+  UnixSockets unix_sockets;
+  // Those whose files lie on the disk, which other nodes may use too.
+  std::shared_ptr<UnixSockets> sockets_on_disk = std::make_shared<UnixSockets>();
 
  private:
   using ConnectionKey = std::pair<uint64_t, bool>;  // its number, and whether it was opened here

@@ -24,7 +24,7 @@ class UnixSocket final : public Socket, public std::enable_shared_from_this<Unix
     options.send_buffer = options.receive_buffer = kUnixBufferBytes;
   }
   ~UnixSocket() override {
-    if (is_bound_) stack_->unix_sockets.erase(address_.key);
+    if (is_bound_) table_for(address_).erase(address_.key);
     const std::shared_ptr<UnixSocket> peer = peer_.lock();
     if (peer == nullptr || !has_connections()) return;
     if (!inbox_.empty() || awaits_accept_) peer->error_ = ECONNRESET;
@@ -40,7 +40,7 @@ class UnixSocket final : public Socket, public std::enable_shared_from_this<Unix
 
   int64_t bind(const SocketAddress& address) override {
     if (address.family != AF_UNIX || !address_.path.empty()) return -EINVAL;
-    if (!stack_->unix_sockets.emplace(address.key, shared_from_this()).second) return -EADDRINUSE;
+    if (!table_for(address).emplace(address.key, shared_from_this()).second) return -EADDRINUSE;
     address_ = address;
     is_bound_ = true;
     return 0;
@@ -177,10 +177,14 @@ class UnixSocket final : public Socket, public std::enable_shared_from_this<Unix
     wake();
   }
 
+  NetworkStack::UnixSockets& table_for(const SocketAddress& address) const {
+    return address.is_on_disk ? *stack_->sockets_on_disk : stack_->unix_sockets;
+  }
+
   int find(const SocketAddress& address, std::shared_ptr<UnixSocket>& target) const {
     if (address.family != AF_UNIX) return -EINVAL;
-    const auto found = stack_->unix_sockets.find(address.key);
-    if (found == stack_->unix_sockets.end()) return -ECONNREFUSED;
+    const auto found = table_for(address).find(address.key);
+    if (found == table_for(address).end()) return -ECONNREFUSED;
     target = std::static_pointer_cast<UnixSocket>(found->second.lock());
     return target->kind.type == kind.type ? 0 : -EPROTOTYPE;
   }

@@ -157,7 +157,7 @@ std::optional<Location> machine_entry(const Call& call, const std::string& path)
     names.push_back(rest.substr(0, rest.find('/')));
   }
   if (path == "/proc") {
-    names.push_back(std::to_string(kInitProcess));
+    if (!call.kernel.has_own_init()) names.push_back(std::to_string(kInitProcess));
     for (const auto& process : call.kernel.processes) names.push_back(std::to_string(process->id));
   }
   if (names.empty()) return std::nullopt;

@@ -7,6 +7,7 @@
 #include "sim/guest/data/storage.h"
 #include "sim/guest/files/file_system.h"
 #include "sim/guest/proc/task.h"
+#include "sim/guest/root/root_files.h"
 
 namespace seedbed::guest::proc {
 namespace {
@@ -79,17 +80,43 @@ Location oom_adjustment_file(const Task& task) {
           .on_write = adjust};
 }
 
-// `line` formats a number, a source, a directory and a type. The numbers of the root and the data
-// directory are their devices in stat(2).
+// `line` formats a number, a source, a directory, a type, a device as in stat(2), and the access.
 Location mount_table(const Call& call, std::string_view line) {
   constexpr int64_t kTypeOfXfs = 0x58465342;
-  std::string text = fmt::format(fmt::runtime(line), 1, "/dev/root", "/", "ext4");
-  if (call.kernel.options.data != nullptr) {
-    const char* const type = disk_files().status(call).type == kTypeOfXfs ? "xfs" : "ext4";
-    text += fmt::format(fmt::runtime(line), 2, "/dev/data", kDataDirectory, type);
+  const FileTree& files = call.files();
+  std::string text;
+  const auto add = [&](int number, const char* source, const std::string& path, const char* type,
+                       int device) {
+    std::string escaped;
+    for (const char c : path)
+      escaped += c == ' ' || c == '\\' ? fmt::format("\\{:03o}", int{c}) : std::string(1, c);
+    text += fmt::format(fmt::runtime(line), number, source, escaped, type, device,
+                        files.is_read_only(path) ? "ro" : "rw");
+  };
+  const auto add_disk = [&](int number, const std::string& path) {
+    add(number, "/dev/data", path, disk_files().status(call).type == kTypeOfXfs ? "xfs" : "ext4",
+        2);
+  };
+  const bool lists_mounts =
+      call.kernel.options.rules.has_mount_points && files.root_files() != nullptr;
+  add(1, "/dev/root", "/", "ext4", 1);
+  if (files.disk_folders().contains(kDataDirectory) &&
+      !(lists_mounts && files.root_files()->mounts().contains(kDataDirectory)))
+    add_disk(2, kDataDirectory);
+  add(4, "proc", "/proc", "proc", 4);
+  add(5, "sysfs", "/sys", "sysfs", 5);
+  if (!lists_mounts) return text_file(text);
+  int number = 5;
+  for (const auto& [target, mount] : files.root_files()->mounts()) {
+    if (mount.kind == Mount::Kind::kTmpfs) {
+      add(++number, "tmpfs", target, "tmpfs", 1);
+    } else if (files.is_on_disk(target)) {
+      add_disk(++number, target);
+    } else {
+      add(++number, "/dev/root", target, "ext4", 1);
+    }
   }
-  text += fmt::format(fmt::runtime(line), 4, "proc", "/proc", "proc");
-  return text_file(text + fmt::format(fmt::runtime(line), 5, "sysfs", "/sys", "sysfs"));
+  return text_file(text);
 }
 
 Location link_while_alive(const Task& task, const std::string& target) {
@@ -110,9 +137,9 @@ std::optional<Location> task_entry(const Task& task, const std::string& name) {
       {"maps", [](const Task& t) { return text_file(t.maps()); }},
       {"mountinfo",
        [](const Task& t) {
-         return mount_table(t.call, "{0} 1 0:{0} / {2} rw,nosuid - {3} {1} rw\n");
+         return mount_table(t.call, "{0} 1 0:{4} / {2} {5},nosuid - {3} {1} rw\n");
        }},
-      {"mounts", [](const Task& t) { return mount_table(t.call, "{1} {2} {3} rw,nosuid 0 0\n"); }},
+      {"mounts", [](const Task& t) { return mount_table(t.call, "{1} {2} {3} {5},nosuid 0 0\n"); }},
       {"net", [](const Task& t) { return *network_entry(t.call, ""); }},
       {"oom_score", [](const Task&) { return text_file("0\n"); }},
       {"oom_score_adj", oom_adjustment_file},
@@ -137,7 +164,7 @@ std::optional<Task> find_task(const Call& call, int id) {
                             .session = kInitProcess,
                             .credentials = {.user = {0, 0, 0}, .group = {0, 0, 0}},
                             .name = "init"};
-  if (id == kInitProcess) return Task{call, init, id};
+  if (id == kInitProcess && !call.kernel.has_own_init()) return Task{call, init, id};
   if (const Thread* thread = call.kernel.find_thread(id))
     return Task{call, thread->process, id, thread};
   if (const Process* process = call.kernel.find_process(id)) return Task{call, *process, id};
@@ -158,6 +185,8 @@ std::optional<Location> thread_entry(const Task& owner, const std::string& path)
 }  // namespace
 
 std::optional<Location> process_entry(const Call& call, int id, const std::string& name) {
+  const Process* const main = call.kernel.process_behind_init();
+  if (id == kInitProcess && main != nullptr && is_within(name, "fd")) id = main->id;
   const std::optional<Task> task = find_task(call, id);
   if (!task) return Location();
   std::optional<Location> entry =

@@ -27,7 +27,7 @@ constexpr std::pair<const char*, const char*> kLimitLabels[] = {
     {"realtime timeout", "us"}};
 
 std::string_view task_state(const Task& task) {
-  if (task.id == kInitProcess) return "S (sleeping)";
+  if (task.id == kInitProcess && !task.call.kernel.has_own_init()) return "S (sleeping)";
   if (task.thread == nullptr) return "Z (zombie)";
   if (task.process.is_stopped) return "T (stopped)";
   return task.thread->state == Thread::State::kWaiting ? "S (sleeping)" : "R (running)";

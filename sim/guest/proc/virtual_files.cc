@@ -7,6 +7,7 @@
 #include "sim/guest/files/record_file.h"
 #include "sim/guest/net/names.h"
 #include "sim/guest/proc/entries.h"
+#include "sim/guest/root/root_files.h"
 
 namespace seedbed::guest {
 namespace proc {
@@ -74,6 +75,10 @@ Location entry_at(const Call& call, const std::string& path) {
 }  // namespace proc
 
 std::optional<Location> virtual_file(const Call& call, const std::string& path) {
+  const RootFiles* const root = call.files().root_files();
+  if (path == net::kHostsFile && root != nullptr && root->mounts().contains(path) &&
+      call.kernel.options.rules.has_files_of_docker)
+    return std::nullopt;
   if (const auto& network = call.kernel.options.network) {
     if (std::optional<std::string> content = net::resolver_file(*network, path))
       return Location{.path = path, .mode = S_IFREG | 0444, .is_virtual = true, .text = *content};

@@ -107,6 +107,28 @@ void list_on_closed_host(const ClosedEnvironment& closed, const std::string& dir
   }
 }
 
+Location shown_at(const std::string& path, const std::string& source,
+                  const ClosedEnvironment* closed) {
+  try {
+    if (closed == nullptr || closed->shown(source) == source)
+      return on_host({.path = path, .source = source});
+    Location location = on_closed_host(*closed, closed->shown(source), false);
+    location.path = path;
+    return location;
+  } catch (const CallError& error) {
+    if (error.number != ENOTDIR) throw;
+    return {.path = path};
+  }
+}
+
+bool list_source(const std::string& source, const ClosedEnvironment* closed,
+                 std::map<std::string, mode_t>& listing) {
+  if (!S_ISDIR(shown_at(source, source, closed).mode)) return false;
+  closed == nullptr ? list_on_host(source, listing)
+                    : list_on_closed_host(*closed, closed->shown(source), listing);
+  return true;
+}
+
 void note_use_of_content(const Location& file, CallLog* log) {
   if (!S_ISREG(file.mode) || file.inode != nullptr || file.is_virtual) return;
   if (file.packed != nullptr && file.packed->withheld_size) {

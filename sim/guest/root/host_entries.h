@@ -23,6 +23,13 @@ Location on_closed_host(const ClosedEnvironment& closed, std::string path, bool 
 void list_on_closed_host(const ClosedEnvironment& closed, const std::string& directory,
                          std::map<std::string, mode_t>& listing);
 
+// The host's file `source`, as a mount or a copy shows it at `path`. `closed` may be null.
+Location shown_at(const std::string& path, const std::string& source,
+                  const ClosedEnvironment* closed);
+// Returns false if `source` is no folder.
+bool list_source(const std::string& source, const ClosedEnvironment* closed,
+                 std::map<std::string, mode_t>& listing);
+
 // Call it before the bytes of a file without an inode are used. `log` may be null. Notes a shortage
 // and throws if a bundle has only the file's attributes.
 void note_use_of_content(const Location& file, CallLog* log);

@@ -1,7 +1,8 @@
-// RootFiles: what a node sees instead of the host's files if it runs in a container image.
+// RootFiles: the unchanged files of a container. They are those of its image, with its mounts over
+// them. Without an image, the host's files and the copies of a Dockerfile take its place.
 //
 //   auto root = std::make_shared<RootFiles>(files_of_image);
-//   root->mount("/app", folder_of_shop);
+//   root->mount("/app", {.source = folder_of_shop});
 //   tree.set_root(root);
 //
 // Names, owners and links are in memory, so no path of the image is ever a path of the host.
@@ -13,8 +14,11 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
+
+#include "sim/guest/root/copied_files.h"
 
 namespace seedbed::guest {
 
@@ -45,36 +49,79 @@ std::optional<std::string> canonical_in(const PackedFiles& files, const std::str
 void list_packed(const PackedFiles& files, const std::string& directory,
                  std::map<std::string, mode_t>& listing);
 
+struct Mount {
+  enum class Kind {
+    kBind,          // shows the host's `source`
+    kLink,          // a symbolic link to `source`
+    kVolume,        // shows the image's files, even below a bind mount
+    kCopiedVolume,  // shows only what is on the disk
+    kTmpfs,
+    kText,  // a private file
+  };
+
+  Kind kind = Kind::kBind;
+  std::string source = {};  // a canonical path of the host
+  bool is_read_only = false;
+  PackedFile made_up = {.user = std::nullopt, .group = std::nullopt};  // a target that is new
+};
+
 class RootFiles {
  public:
   // Adds the host's /dev, and the folders for virtual files.
   explicit RootFiles(std::shared_ptr<const PackedFiles> image);
+  // For programs of the host. `closed` may be null. No tmpfs hides the `needed` folders.
+  RootFiles(std::shared_ptr<const ClosedEnvironment> closed, std::vector<std::string> needed);
 
-  // These take an absolute path, and throw ChildFailure if it cannot be resolved.
-  // Makes sure that there is a folder, and returns its canonical path. A new one belongs to the
-  // user with which the node starts.
-  std::string add_folder(const std::string& path);
-  // Shows the host's `source`, a canonical path, at `target`.
-  void mount(const std::string& target, const std::string& source);
-  // Adds to `disk_folders`. As a volume does, the folder shows the image's files even below a
-  // mount. Call it after mount().
-  void add_disk_folder(const std::string& path);
+  bool has_image() const { return image_ != nullptr; }
 
-  // Both take canonical paths. A file that is neither packed nor has a source is absent. The caller
-  // asks the host about a source.
-  Location find(std::string path) const;
-  // Adds the types of the entries that do not come from the directory's own source.
-  void list(const Location& directory, std::map<std::string, mode_t>& listing) const;
+  // These take an absolute path, and throw ChildFailure if it cannot be resolved. A result is its
+  // canonical form.
+
+  std::string canonical(const std::string& path) const;
+  // Makes sure that there is a folder. By default, a new one belongs to the node's first user.
+  std::string add_folder(const std::string& path, const PackedFile& if_new = Mount().made_up);
+  // Only without an image, and before any mount.
+  void add_copies(std::vector<CopiedFiles::Copy> copies, IgnoreRules ignored);
+  // A folder must be mounted before those below it.
+  std::string mount(const std::string& target, Mount mount);
+
+  // The others take canonical paths, and may throw CallError.
+
+  Location find(const std::string& path) const;
+  // Adds the types of the entries.
+  void list(const std::string& directory, std::map<std::string, mode_t>& listing) const;
+  // The same for what a new volume begins with: the image or the copies, without any mount.
+  Location find_built(const std::string& path) const;
+  void list_built(const std::string& directory, std::map<std::string, mode_t>& listing) const;
+  // Adds only the mounts in `directory`, and the folders that lead to mounts.
+  void list_mounts(const std::string& directory, std::map<std::string, mode_t>& listing) const;
+
+  using Mounts = std::map<std::string, Mount>;  // by target
+  const Mounts& mounts() const { return mounts_; }
+  // The innermost one; null if there is none.
+  const Mounts::value_type* mount_around(const std::string& path) const;
+  // True at a mount, and for the folders above one.
+  bool leads_to_mount(const std::string& path) const;
 
   // How commands start.
-  std::string start_directory = "/";
-  std::vector<std::string> environment;  // instead of Seedbed's own
-  std::vector<std::string> disk_folders;
+  std::string start_directory;           // empty: each in its own folder of the host
+  std::vector<std::string> environment;  // with an image, instead of Seedbed's own
+
+  bool is_read_only = false;  // apart from the mounts and `disk_folders`
+  std::set<std::string> disk_folders;
 
  private:
+  Location find_existing(const std::string& path) const;
+  Location find_on_host(const std::string& path) const;
+  void list_host(const std::string& directory, std::map<std::string, mode_t>& listing) const;
+  bool is_needed(const std::string& path, const std::string& tmpfs) const;
+
   std::shared_ptr<const PackedFiles> image_;
-  PackedFiles added_;                          // folders that the image lacks
-  std::map<std::string, std::string> mounts_;  // sources, by target; empty: the image
+  std::shared_ptr<const ClosedEnvironment> closed_;
+  std::vector<std::string> needed_;
+  CopiedFiles copies_;
+  PackedFiles added_;  // folders that exist even if nothing else has them
+  Mounts mounts_;
 };
 
 }  // namespace seedbed::guest

@@ -7,6 +7,7 @@
 #include "sim/check/payload.h"
 #include "sim/programs/network/addresses.h"
 #include "sim/programs/network/datagram.pb.h"
+#include "sim/programs/node/container/stand_in.h"
 #include "sim/programs/node/service.h"
 #include "sim/run/roles/program_roles.h"
 #include "sim/world/connection.pb.h"
@@ -141,6 +142,7 @@ std::optional<CheckResult> Contacts::incomplete_build(const ProgramPlan& plan) c
         "{} has never served a client. A program of this host replaces {}, without {}, so this may "
         "be no fault of the application",
         role.name(), role.stands_in_for, role.container->ignored_build_steps);
+    if (role.container->could_use_image) result.message += kAdviceOfImages;
     result.contrast.diagnosis = {.cause = Cause::kStandIn, .role = role.name()};
     return result;
   }

@@ -7,6 +7,7 @@
 #include "sim/core/result.h"
 #include "sim/programs/checks/checks.h"
 #include "sim/programs/plan/program_plan.h"
+#include "sim/programs/records/crash_reports.h"
 #include "sim/programs/records/records.pb.h"
 #include "sim/programs/records/values.h"
 #include "sim/run/gaps/test_evidence.h"
@@ -14,24 +15,6 @@
 
 namespace seedbed::programs {
 namespace {
-
-// `text` for a sign. Long words with digits become "#", because they are mostly identifiers, with
-// which each run of a hunt would add a sign. Statuses and error numbers are shorter.
-std::string without_identifiers(std::string_view text) {
-  constexpr size_t kMaxTextBytes = 200;
-  constexpr size_t kMaxKeptWord = 3;
-  const std::string line = one_line(text, kMaxTextBytes);
-  const auto is_in_word = [](unsigned char c) { return std::isalnum(c) != 0; };
-  std::string result;
-  for (auto at = line.begin(); at != line.end();) {
-    const auto end = std::max(std::find_if_not(at, line.end(), is_in_word), at + 1);
-    const std::string word(at, end);
-    const bool has_digit = word.find_first_of("0123456789") != std::string::npos;
-    result += has_digit && word.size() > kMaxKeptWord ? "#" : word;
-    at = end;
-  }
-  return result;
-}
 
 // Servers look for updates or for a cloud's metadata when they start, and do without them. A name
 // without a domain is meant to be a role.

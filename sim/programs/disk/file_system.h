@@ -76,6 +76,7 @@ class FileSystem final : public DiskVolume, public guest::Storage, private Actio
   bool store(const std::shared_ptr<guest::CachedFile>& file, uint64_t offset,
              std::string_view bytes) override;
   Space space() const override;
+  uint64_t capacity_bytes() const override { return options_.capacity_bytes; }
   guest::FileSystemType type() const override { return options_.type; }
 
   void crash() override;

@@ -1,6 +1,7 @@
 #include "sim/programs/disk/node_disk.h"
 
 #include <cerrno>
+#include <cstring>
 #include <filesystem>
 #include <set>
 #include <utility>
@@ -8,12 +9,15 @@
 #include "sim/child/child.h"
 #include "sim/child/host/host_view.h"
 #include "sim/core/guard.h"
-#include "sim/core/hash.h"
+#include "sim/guest/call.h"
 #include "sim/guest/data/data_directory.h"
 #include "sim/guest/file_tree.h"
+#include "sim/guest/root/host_entries.h"
 #include "sim/guest/root/root_files.h"
 #include "sim/programs/disk/file_system.h"
 #include "sim/programs/disk/image.h"
+#include "sim/programs/disk/mounted_disk.h"
+#include "sim/programs/disk/shared_machine.h"
 
 namespace seedbed::programs {
 namespace {
@@ -25,7 +29,11 @@ FileSystemOptions file_system_options(const NodeDiskOptions& wanted,
                             .torn_sectors = wanted.torn_sectors,
                             .evict_percent = wanted.evict_percent};
   if (wanted.capacity_bytes) options.capacity_bytes = *wanted.capacity_bytes;
-  if (wanted.image) options.image = image_made_by(*wanted.image, node);
+  if (wanted.machine != nullptr || !wanted.has_plain_data_folder) {
+    options.image = std::make_shared<guest::DataImage>();
+  } else if (wanted.image) {
+    options.image = image_made_by(*wanted.image, node);
+  }
   return options;
 }
 
@@ -53,11 +61,27 @@ std::set<std::string> canonical_folders(const std::vector<std::string>& paths,
   return folders;
 }
 
-std::set<std::string> folders_in_image(const guest::RootFiles& root) {
+std::set<std::string> folders_of_container(const guest::RootFiles& root) {
   for (const std::string& folder : root.disk_folders) {
     if (!may_lie_on_disk(folder)) throw ChildFailure("cannot have " + folder + " on its disk");
   }
-  return {root.disk_folders.begin(), root.disk_folders.end()};
+  return root.disk_folders;
+}
+
+// Copies what the image has below `folder` to `place` on the disk. Returns false if that is nothing.
+bool copy_built_files(const guest::GuestOptions& node, const std::string& folder,
+                      const std::string& place) {
+  const guest::RootFiles& root = *node.files->root_files();
+  std::map<std::string, mode_t> listing;
+  root.list_built(folder, listing);
+  for (const auto& [name, type] : listing) {
+    guest::Location file = root.find_built(guest::path_in(folder, name));
+    if (!file.exists()) file = root.find(file.path);  // a folder that only leads to a copy
+    guest::note_use_of_content(file, node.log.get());
+    node.data->add_initial_file(guest::path_in(place, name), file);
+    if (S_ISDIR(file.mode)) copy_built_files(node, file.path, guest::path_in(place, name));
+  }
+  return !listing.empty();
 }
 
 }  // namespace
@@ -71,69 +95,110 @@ NodeDisk::NodeDisk(Env& env, NodeDiskOptions wanted, std::function<void()> wake)
     : env_(env), wanted_(std::move(wanted)), wake_(std::move(wake)) {}
 
 NodeDisk::~NodeDisk() {
-  if (file_system_ != nullptr) file_system_->abandon_operations();
-  try {
-    if (data_ != nullptr) data_->close();
-  } catch (const ChildFailure&) {
-    // The host has lost the copy of a mapped file, and with it the stores that were not synced.
-  }
+  if (mounted_ == nullptr) return;
+  mounted_->wakers.erase(env_.self());
+  wake_neighbours();  // its locks and sockets are gone
 }
 
 void NodeDisk::fill_in(guest::GuestOptions& options) {
-  Disk& disk = env_.disk();
-  if (!DiskVolume::fits(disk))
+  if (!DiskVolume::fits(env_.disk()))
     throw ChildFailure("needs a simulated disk of its own, so it cannot be a component");
-  DiskVolume* volume = DiskVolume::mounted_on(disk);
-  if (volume == nullptr) {
-    volume = &DiskVolume::mount(
-        std::make_unique<FileSystem>(disk, env_.self(), file_system_options(wanted_, options)));
+  guest::FileTree& files = *options.files;
+  const std::set<std::string> folders =
+      files.root_files() != nullptr
+          ? folders_of_container(*files.root_files())
+          : canonical_folders(wanted_.folders, options.command.directory, files);
+  choose_places(files, folders);
+  mount(options);
+  mounted_->wakers[env_.self()] = wake_;
+  options.data = mounted_->data;
+  try {
+    if (wanted_.machine != nullptr) fill_new_folders(options);
+  } catch (const guest::CallError& error) {
+    const ChildDoor door;
+    throw ChildFailure(std::string("cannot fill its volume: ") + std::strerror(error.number));
   }
-  file_system_ = &dynamic_cast<FileSystem&>(*volume);
-  const guest::RootFiles* const root = options.files->own_root();
-  options.data = data_ = std::make_shared<guest::DataDirectory>(
-      *file_system_, options.files,
-      root != nullptr
-          ? folders_in_image(*root)
-          : canonical_folders(wanted_.folders, options.command.directory, *options.files));
+  options.data->attach(files, folders);
   stores_collected_ = env_.now();
 }
 
+void NodeDisk::choose_places(guest::FileTree& files, std::set<std::string> folders) {
+  const ChildDoor door;
+  SharedMachine* const machine = wanted_.machine;
+  std::map<std::string, std::string> volumes;  // their names, by folder
+  for (const auto& [target, volume] : wanted_.shared_volumes)
+    volumes[files.root_files()->canonical(target)] = volume.name;
+  if (wanted_.has_plain_data_folder) folders.insert(guest::kDataDirectory);
+  guest::FileTree::DiskFolders places;
+  files.set_disk_folders({}, nullptr);
+  for (const std::string& folder : folders) {  // each comes before those below it
+    if (machine != nullptr) {
+      places[folder] = machine->place_of(env_.self(), folder, volumes[folder]);
+    } else if (!files.is_on_disk(folder)) {
+      places[folder] = folder;
+    }
+    files.set_disk_folders(places, machine == nullptr ? nullptr : machine->names);
+  }
+}
+
+void NodeDisk::mount(const guest::GuestOptions& options) {
+  SharedMachine* const machine = wanted_.machine;
+  if (machine != nullptr) {
+    machine->add(env_);
+    options.network->sockets_on_disk = machine->sockets;
+    mounted_ = machine->disk.lock();
+    if (mounted_ != nullptr) return;
+  }
+  const NodeId owner = machine == nullptr ? env_.self() : machine->owner();
+  DiskVolume* volume = DiskVolume::mounted_on(env_.disk());
+  if (volume == nullptr) {
+    volume = &DiskVolume::mount(
+        std::make_unique<FileSystem>(env_.disk(), owner, file_system_options(wanted_, options)));
+  }
+  mounted_ = std::make_shared<MountedDisk>(dynamic_cast<FileSystem&>(*volume),
+                                           machine == nullptr ? options.files : machine->names,
+                                           env_.scheduler(), owner);
+  if (machine != nullptr) machine->disk = mounted_;
+}
+
+// As in Docker, an empty volume gets the owner, the mode and the files that an image has there.
+void NodeDisk::fill_new_folders(const guest::GuestOptions& options) {
+  const ChildDoor door;
+  const guest::FileTree& files = *options.files;
+  if (wanted_.has_plain_data_folder && !files.own_file_at(guest::kDataDirectory).exists()) {
+    const guest::DataImage empty{{guest::kDataDirectory, {.mode = S_IFDIR | S_IRWXU}}};
+    const auto made = wanted_.image ? image_made_by(*wanted_.image, options) : nullptr;
+    for (const auto& [path, file] : made != nullptr ? *made : empty)
+      options.data->add_initial_file(files.path_on_disk(path), file);
+  }
+  for (const auto& [target, volume] : wanted_.shared_volumes) {
+    const std::string folder = files.root_files()->canonical(target);
+    const std::string place = files.path_on_disk(folder);
+    if (!files.own_file_at(folder).exists()) {
+      options.data->add_initial_file(place, files.root_files()->find(folder));
+      mounted_->new_volumes.insert(place);
+    }
+    if (volume.begins_empty || !mounted_->new_volumes.contains(place)) continue;
+    if (const guest::Location built = files.root_files()->find_built(folder); S_ISDIR(built.mode)) {
+      const std::shared_ptr<guest::Inode> top = files.own_file_at(folder).inode;
+      top->cached->mode = top->mode = built.mode;
+      top->cached->attributes = top->attributes = attributes_on_host(built);
+    }
+    if (copy_built_files(options, folder, place)) mounted_->new_volumes.erase(place);
+  }
+}
+
 void NodeDisk::flush() {
-  if (!failure_.empty()) throw ChildFailure(failure_);
   // Background write-back also covers pages that were changed through a mapping.
   if (env_.now() - stores_collected_ >= FileSystem::kWriteBackPeriod) {
     stores_collected_ = env_.now();
-    data_->collect_stores();
+    mounted_->data->collect_stores();
   }
-  while (const auto operation = data_->take_operation()) {
-    file_system_->perform(operation).then(
-        [this, operation](const auto& result) { complete(*operation, result); });
-    // The calls that have waited for their turn need not wait for a sync.
-    if (operation->is_sync() && data_->current_turn() != nullptr) wake_();
-  }
+  mounted_->flush();
 }
 
-bool NodeDisk::changes_without_flush() const { return data_->allows_stores(); }
+bool NodeDisk::changes_without_flush() const { return mounted_->data->allows_stores(); }
 
-void NodeDisk::complete(const guest::FileOperation& operation, const Result<Nothing>& result) {
-  try {
-    data_->complete(operation, result ? 0 : result.error() == Error::kNoSpace ? ENOSPC : EIO);
-  } catch (const ChildFailure& failure) {
-    failure_ = failure.what();
-  }
-  if (file_system_->take_eviction()) evict_clean_pages();
-  wake_();
-}
-
-void NodeDisk::evict_clean_pages() {
-  env_.scheduler().stream().emit({.kind = EventKind::kReached,
-                                  .node = env_.self(),
-                                  .id = hash_bytes(kEvictionProbe),
-                                  .name = kEvictionProbe});
-  for (const auto& [path, file] : file_system_->cached_files()) {
-    // A file with a copy on the host may be mapped, and its pages are then in use.
-    if (S_ISREG(file->mode) && data_->inode_of(file)->content.empty()) FileSystem::evict(*file);
-  }
-}
+void NodeDisk::wake_neighbours() { mounted_->wake_all_but(env_.self()); }
 
 }  // namespace seedbed::programs

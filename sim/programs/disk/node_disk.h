@@ -12,8 +12,10 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -21,13 +23,10 @@
 #include "sim/guest/guest.h"
 #include "sim/world/env.h"
 
-namespace seedbed::guest {
-struct FileOperation;
-}
-
 namespace seedbed::programs {
 
-class FileSystem;
+class MountedDisk;
+class SharedMachine;
 
 inline constexpr const char* kEvictionProbe = "servers.eviction";
 
@@ -42,6 +41,15 @@ struct NodeDiskOptions {
   std::vector<std::string> folders = {};  // beside /data; relative to the working directory
   bool torn_sectors = false;
   uint32_t evict_percent = 0;
+  // /data exists and begins empty, whatever an image or a mount has there.
+  bool has_plain_data_folder = true;
+  // The volumes that are mounted more than once, by their targets.
+  struct Volume {
+    std::string name;
+    bool begins_empty = false;
+  };
+  std::map<std::string, Volume> shared_volumes = {};
+  SharedMachine* machine = nullptr;  // null: the node has its own disk
 };
 
 class NodeDisk {
@@ -63,17 +71,19 @@ class NodeDisk {
   // the guest runs, and so before flush().
   bool changes_without_flush() const;
 
+  // The programs have done something for which those of other nodes on the disk may wait.
+  void wake_neighbours();
+
  private:
-  void complete(const guest::FileOperation& operation, const Result<Nothing>& result);
-  void evict_clean_pages();
+  void choose_places(guest::FileTree& files, std::set<std::string> folders);
+  void mount(const guest::GuestOptions& options);
+  void fill_new_folders(const guest::GuestOptions& options);
 
   Env& env_;
   NodeDiskOptions wanted_;
   std::function<void()> wake_;
-  FileSystem* file_system_ = nullptr;  // belongs to the disk
-  std::shared_ptr<guest::DataDirectory> data_;
+  std::shared_ptr<MountedDisk> mounted_;
   NodeTime stores_collected_{};
-  std::string failure_;  // of the host's file system
 };
 
 }  // namespace seedbed::programs

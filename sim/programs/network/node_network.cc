@@ -82,6 +82,9 @@ NodeNetwork::NodeNetwork(Env& env, const Setup& setup, const HostNames& names,
 void NodeNetwork::receive(NodeId from, net::Packet packet) {
   packet.from.address = ip_address_of(from);
   packet.to.address = ip_address_of(env_.self());
+  if (packet.kind == net::Packet::Kind::kReset && !packet.from_opener && packet.acceptance == 0)
+    counts_->nodes[env_.self()].refused_by[from] = env_.scheduler().now();
+  if (packet.kind == net::Packet::Kind::kSynAck) counts_->nodes[env_.self()].refused_by.erase(from);
   if (auto interception = http_errors_.on_receive(packet))
     return intercept(std::move(*interception));
   deliver(packet);

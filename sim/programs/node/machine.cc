@@ -20,6 +20,7 @@
 #include "sim/guest/trace/launch.h"
 #include "sim/programs/channels/workload_shape.h"
 #include "sim/programs/network/addresses.h"
+#include "sim/programs/node/container/container_files.h"
 #include "sim/programs/node/container/host_names.h"
 #include "sim/programs/node/container/stand_in.h"
 #include "sim/programs/node/inspector.h"
@@ -97,13 +98,21 @@ std::string describe_node(const Setup& setup, NodeId self) {
   return to_line(description) + "\n";
 }
 
-NodeDiskOptions disk_of_node(const DataOptions& data, const RolePlan& role, const Setup& setup,
-                             NodeId node) {
+NodeDiskOptions disk_of_node(const DataOptions& data, const Machine& machine) {
+  const RolePlan& role = machine.plan();
+  const Setup& setup = machine.setup();
+  const NodeId node = machine.env().self();
   NodeDiskOptions disk{.capacity_bytes = data.capacity_bytes,
                        .file_sync_saves_name = data.file_sync_saves_name,
                        .file_system = data.file_system,
                        .torn_sectors = data.torn_sectors,
-                       .evict_percent = data.evict_percent};
+                       .evict_percent = data.evict_percent,
+                       .has_plain_data_folder = has_plain_data_folder(machine)};
+  if (!role.shared_machine.empty()) disk.machine = &machine.shared().machines[role.shared_machine];
+  for (const auto& [target, mount] : role.files.mounts) {
+    if (mount.type == MountPlan::Type::kVolume && !mount.source.empty())
+      disk.shared_volumes[target] = {mount.source, mount.begins_empty};
+  }
   if (role.data_command) {
     disk.image = command_of_node(setup, node);
     disk.image->line = fill_in(*role.data_command, setup, node);
@@ -161,8 +170,7 @@ Machine::Machine(Env& env, const Setup& setup, std::shared_ptr<SharedRun> run)
   if (plan_.container) host_name_ = hostname_of_container(plan_, env.self());
   network_.emplace(env, setup, role_host_names(setup, run_->plan), host_name_, run_->orphans,
                    [this] { pacer_.wake(); });
-  disk_.emplace(env, disk_of_node(*run_->options.data, plan_, setup, env.self()),
-                [this] { pacer_.wake(); });
+  disk_.emplace(env, disk_of_node(*run_->options.data, *this), [this] { pacer_.wake(); });
   for_debugger_.emplace(env.scheduler(), env.self(), [this] {
     return guest_ == nullptr ? std::vector<pid_t>() : guest_->freeze();
   });
@@ -227,14 +235,32 @@ guest::GuestOptions Machine::options_of_guest() {
     options.files->forget_below("/dev/shm");
   }
   options.uptime_offset = node.uptime_offset;
-  if (plan_.image) image_.emplace(*plan_.image).install(*this, options);
-  if (const auto& user = plan_.user)
-    options.credentials = {{user->id, user->id, user->id}, {user->group, user->group, user->group}};
   network_->configure(options);
+  add_container(options);
   options.published = python_library();
   options.published["node.json"] = describe_node(setup_, env_.self());
   disk_->fill_in(options);
+  renew_mounts(*this, options);
   return options;
+}
+
+// Sets the files, the user and process 1.
+void Machine::add_container(guest::GuestOptions& options) {
+  if (plan_.image) image_.emplace(*plan_.image).install(*this, options);
+  if (const auto& user = plan_.user)
+    options.credentials = {{user->id, user->id, user->id}, {user->group, user->group, user->group}};
+  if (!plan_.image) {
+    for (const std::string& group : plan_.further_groups)
+      options.credentials.groups.push_back(static_cast<uint32_t>(std::stoul(group)));
+  }
+  std::ranges::sort(options.credentials.groups);
+  if (options.files->root_files() == nullptr) {
+    if (auto root = lay_out_files(*this, nullptr, options))
+      options.files->set_root(std::move(root));
+  }
+  if (plan_.container && !plan_.container->is_stand_in && rules().has_process_one)
+    options.process_one = plan_.container->has_init ? guest::ProcessOne::kDockerInit
+                                                    : guest::ProcessOne::kMainProcess;
 }
 
 std::vector<std::string> Machine::environment() const {
@@ -262,9 +288,13 @@ std::shared_ptr<Job> Machine::start(JobOptions options) {
   changes.insert(changes.end(), job->options.environment.begin(), job->options.environment.end());
   std::optional<Breakdown> breakdown;
   try {
+    if (job->options.purpose == guest::CommandPurpose::kMain &&
+        std::exchange(has_started_main_, true))
+      renew_mounts(*this, guest_->options());
     job->command = guest_->start({job->options.line, job->options.directory, changes}, port_,
                                  job->options.uses_template ? guest::Guest::Start::kWithTemplate
-                                                            : guest::Guest::Start::kAfresh);
+                                                            : guest::Guest::Start::kAfresh,
+                                 job->options.purpose);
   } catch (const ChildFailure& failure) {
     breakdown = breakdown_of(failure);
     breakdown->command = job->options.line;
@@ -383,6 +413,8 @@ void Machine::run_slice() {
   if (network_) network_->flush();
   if (update_jobs() || has_recorded) changed_.notify_all();
   limit_output();
+  if (disk_ && std::exchange(announced_activity_, guest_->activity()) != guest_->activity())
+    disk_->wake_neighbours();
   if (disk_) disk_->flush();  // last: the programs have stopped at their disk operation
 }
 
@@ -423,6 +455,7 @@ void Machine::take_output(Job& job, guest::Channel& channel, std::string& unfini
     rest = from_first_line(rest.substr(end + 1));
     line = line.substr(0, line.find_last_not_of(" \t\r") + 1);
     if (logs_output_of(job)) log(job.options.log_prefix + one_line(line, kMaxLogLineBytes));
+    if (plan_.restart != RolePlan::Restart::kNo) job.output_tail.append(std::string(line) + '\n');
     line.remove_prefix(line.find_first_not_of(" \t"));
     job.last_lines.push_back(one_line(line, kMaxLastLineBytes));
     if (job.last_lines.size() > kLinesSearchedForCrash) job.last_lines.pop_front();

@@ -27,6 +27,7 @@
 #include "sim/programs/node/role_image.h"
 #include "sim/programs/node/shared_run.h"
 #include "sim/programs/node/world_port.h"
+#include "sim/programs/records/crash_reports.h"
 #include "sim/programs/records/recorder.h"
 #include "sim/run/protocol.h"
 
@@ -44,6 +45,7 @@ struct JobOptions {
   bool is_logged = true;  // its output goes to the node's log
   std::string log_prefix = {};
   bool uses_template = false;  // only for the command of a role with restart_from_template
+  guest::CommandPurpose purpose = guest::CommandPurpose::kOfNode;
 };
 
 // A command on a machine. Its fields change only when the node's clock has caught up with it.
@@ -65,6 +67,7 @@ struct Job {
   bool has_ended = false;                // all its processes have
   std::deque<std::string> last_lines;
   std::deque<std::string> last_errors;  // of stderr alone
+  OutputTail output_tail;  // with its indentation; only on a node with a restart policy
 
   // Private to Machine.
   std::shared_ptr<guest::Command> command;
@@ -116,6 +119,7 @@ class Machine {
   Env& env() const { return env_; }
   const Setup& setup() const { return setup_; }
   const RolePlan& plan() const { return plan_; }
+  const ProgramRules& rules() const;
   const run::Role& role() const { return *plan_.own; }
   // The line that starts the role's server or client. With an image, `command` may be empty.
   std::string line_of_program(const std::string& command) const;
@@ -137,9 +141,9 @@ class Machine {
   void take_output(Job& job, guest::Channel& channel, std::string& unfinished);
   bool logs_output_of(const Job& job) const;
   void limit_output();
-  const ProgramRules& rules() const;
   bool update_jobs();
   guest::GuestOptions options_of_guest();
+  void add_container(guest::GuestOptions& options);
   std::vector<std::string> environment() const;
 
   Env& env_;
@@ -159,6 +163,8 @@ class Machine {
   std::string unfinished_record_;
   size_t logged_bytes_ = 0;
   bool has_pump_ended_ = false;
+  bool has_started_main_ = false;
+  uint64_t announced_activity_ = 0;    // to the nodes that share the disk
   uint64_t printed_without_wait_ = 0;  // bytes since the programs were last idle
   std::optional<NodeDisk> disk_;       // set if network_ is
   std::optional<NodePrograms> for_debugger_;

@@ -12,6 +12,7 @@
 #include "sim/programs/node/container/health_check.h"
 #include "sim/programs/node/container/stand_in.h"
 #include "sim/programs/node/first_start.h"
+#include "sim/programs/node/service.h"
 #include "sim/programs/records/values.h"
 #include "sim/run/plan/phases.h"
 #include "sim/run/roles/composer_role.h"
@@ -80,11 +81,12 @@ void run_own_setup(Machine& machine) {
 
 void await_readiness(Machine& machine, const Job* program) {
   machine.shared().phase->grant(machine.env().self(), start_period_of_image(machine));
+  const NodeTime begin = machine.env().now();
   for (Duration pause = kFirstReadinessPause;; pause = std::min(2 * pause, kMaxReadinessPause)) {
     machine.env().sleep(pause);
     const std::shared_ptr<Job> job =
         run_health_check(machine, std::min(health_timeout(machine), time_left_for_setup(machine)));
-    if (job->succeeded()) return;
+    if (job->succeeded() || gives_up_optional_health(machine, machine.env().now() - begin)) return;
     const bool has_exited = program != nullptr && program->has_ended;
     if (has_exited || time_left_for_setup(machine) <= 2 * kMaxReadinessPause) {
       Breakdown of_test = breakdown_of(*job);
@@ -109,8 +111,9 @@ void finish_setup_phase(Machine& machine) {
     }
   }
   for (const std::string& command : shared.plan.setup) {
-    run_setup_command(machine,
-                      {.line = machine.filled(command), .directory = setup.scenario->directory()});
+    run_setup_command(machine, {.line = machine.filled(command),
+                                .directory = setup.scenario->directory(),
+                                .purpose = guest::CommandPurpose::kOfScenario});
   }
   if (machine.shared().options.data) machine.log("(the set-up is over)");
   shared.nodes_are_set_up = true;
@@ -173,6 +176,8 @@ void announce_when_ready(Machine& machine, const Job* program) {
   if (has_health_check(machine)) await_readiness(machine, program);
   end_first_start(machine);
   machine.shared().nodes[machine.env().self()].is_ready = true;
+  if (has_health_check(machine))
+    machine.shared().nodes[machine.env().self()].first_healthy = machine.env().scheduler().now();
   machine.shared().node_got_ready.notify_all();
   if (machine.env().self() == machine.setup().servers.front()) finish_setup_phase(machine);
 }

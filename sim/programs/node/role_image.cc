@@ -1,8 +1,5 @@
 #include "sim/programs/node/role_image.h"
 
-#include <filesystem>
-
-#include "sim/child/host/host_view.h"
 #include "sim/child/quoted_word.h"
 #include "sim/core/check.h"
 #include "sim/core/guard.h"
@@ -10,6 +7,7 @@
 #include "sim/guest/call_log.h"
 #include "sim/guest/file_tree.h"
 #include "sim/image/account.h"
+#include "sim/programs/node/container/container_files.h"
 #include "sim/programs/node/machine.h"
 
 namespace seedbed::programs {
@@ -26,36 +24,20 @@ void RoleImage::install(const Machine& machine, guest::GuestOptions& guest) {
   try {
     image_ = container::load_image(plan_.name);
     account = container::account_of(plan_.user.empty() ? image_->user : plan_.user, *image_->files);
+    for (const std::string& group : machine.plan().further_groups)
+      account.credentials.groups.push_back(
+          container::account_of("0:" + group, *image_->files).credentials.group.real);
   } catch (const ConfigError& error) {
     throw ChildFailure(std::string("could not be started: ") + error.what());
   }
   guest.credentials = account.credentials;
   guest.log->note_image(machine.role().name(), image_->digest);
-  if (guest.files->own_root() != nullptr) return;  // from an earlier incarnation
-  const std::shared_ptr<guest::RootFiles> root = root_for(machine, guest.command.directory);
+  if (guest.files->root_files() != nullptr) return;  // from an earlier incarnation
+  const std::shared_ptr<guest::RootFiles> root = lay_out_files(machine, image_.get(), guest);
   root->environment = {kPathOfContainers, "HOME=" + account.home, "HOSTNAME=" + guest.shown_name()};
   root->environment.insert(root->environment.end(), image_->environment.begin(),
                            image_->environment.end());
   guest.files->set_root(root);
-}
-
-std::shared_ptr<guest::RootFiles> RoleImage::root_for(const Machine& machine,
-                                                      const std::string& start) const {
-  namespace fs = std::filesystem;
-  auto root = std::make_shared<guest::RootFiles>(image_->files);
-  for (const auto& [target, source] : plan_.mounts) {
-    const std::optional<std::string> path = host_view().canonical(fs::path(start) / source);
-    if (!path) throw ChildFailure("cannot mount " + source + ": there is no such file");
-    root->mount(target, *path);
-  }
-  root->start_directory =
-      root->add_folder("/" + (plan_.directory.empty() ? image_->directory : plan_.directory));
-  std::vector<std::string> folders = image_->volumes;
-  for (const std::string& path : machine.role().data_path())
-    folders.push_back(machine.filled(path));
-  for (const std::string& path : folders)
-    root->add_disk_folder(fs::path(root->start_directory) / path);
-  return root;
 }
 
 std::string RoleImage::with_entry_point(const std::string& command) const {

@@ -27,9 +27,6 @@ class RoleImage {
   std::string with_entry_point(const std::string& command) const;
 
  private:
-  std::shared_ptr<guest::RootFiles> root_for(const Machine& machine,
-                                             const std::string& start) const;
-
   const ImagePlan& plan_;
   std::shared_ptr<const container::Image> image_;
 };

@@ -5,10 +5,13 @@
 #include <algorithm>
 #include <csignal>
 
+#include "sim/core/strings.h"
 #include "sim/programs/node/container/health_check.h"
 #include "sim/programs/node/member_host.h"
 #include "sim/programs/node/node_setup.h"
+#include "sim/programs/records/values.h"
 #include "sim/run/plan/phases.h"
+#include "sim/run/roles/hidden_crashes.h"
 #include "sim/run/roles/observations.h"
 #include "sim/run/roles/program_roles.h"
 
@@ -45,6 +48,23 @@ void count_exit(const Machine& machine, const Job& server) {
   if (!server.last_lines.empty()) counts.last_failure += " after: " + server.last_lines.back();
 }
 
+// Crashes are told apart as failures are. One without an exception has only its last line.
+void report_hidden_crash(const Machine& machine, const Job& server) {
+  constexpr size_t kMaxCauseBytes = 160;
+  Diagnosis diagnosis;
+  read_crash_report(server.output_tail.last(), diagnosis);
+  std::string cause = diagnosis.exception;
+  if (!diagnosis.site.empty()) cause += (cause.empty() ? "at " : " at ") + diagnosis.site;
+  if (cause.empty() && !server.last_lines.empty())
+    cause = without_identifiers(server.last_lines.back());
+  std::string identity = fmt::format("{} {}", machine.role().name(),
+                                     guest::describe_status(server.status.value_or(0)));
+  if (!cause.empty()) identity += fmt::format(" ({})", one_line(cause, kMaxCauseBytes));
+  reach_with_detail(
+      machine.env(), kHiddenCrashProbe,
+      detail_of({.identity = identity, .lines = split(server.output_summary(), '\n')}));
+}
+
 bool is_met(const Machine& machine, const RolePlan::Dependency& dependency) {
   return std::ranges::all_of(machine.setup().servers, [&](NodeId node) {
     if (role_of(*machine.setup().scenario, node)->name() != dependency.role) return true;
@@ -65,7 +85,7 @@ bool is_awaited(const Machine& machine, Condition condition) {
 
 // Blocks. Returns what is wrong with `server`, or an empty text.
 std::string examine_health(Machine& machine, const Job& server) {
-  if (!has_health_check(machine)) {
+  if (!has_health_check(machine) || state_of(machine).may_be_unhealthy) {
     machine.wait_until([&] { return server.has_ended; }, kHealthPause);
   } else if (const std::shared_ptr<Job> job = run_health_check(machine); !job->succeeded()) {
     return fmt::format("failed its health check: `{}` {}", job->options.line,
@@ -108,6 +128,14 @@ void announce_start(Machine& machine) {
   }
 }
 
+bool gives_up_optional_health(const Machine& machine, Duration waited) {
+  const std::optional<ContainerPlan>& container = machine.plan().container;
+  if (!container || waited < container->time_for_optional_health.value_or(kForever)) return false;
+  state_of(machine).may_be_unhealthy = true;
+  reach_with_detail(machine.env(), kOptionalHealthProbe, machine.role().name());
+  return true;
+}
+
 bool has_completed(const Machine& machine) { return state_of(machine).has_completed; }
 
 Restarts::Restarts(Machine& machine) : machine_(machine) {
@@ -118,12 +146,14 @@ bool Restarts::has_policy() const { return machine_.plan().restart != RolePlan::
 
 bool Restarts::await_restart(const Job& server, Duration lifetime) {
   count_exit(machine_, server);
-  if (server.succeeded() && is_awaited(machine_, Condition::kCompleted)) {
+  const RolePlan& service = machine_.plan();
+  const bool is_job = service.container && service.restart != RolePlan::Restart::kAlways &&
+                      machine_.rules().keeps_jobs_finished;
+  if (server.succeeded() && (is_job || is_awaited(machine_, Condition::kCompleted))) {
     state_of(machine_).has_completed = true;
     machine_.shared().node_got_ready.notify_all();
     return false;
   }
-  const RolePlan& service = machine_.plan();
   if (!has_policy() || (service.max_restarts > 0 && count_ == service.max_restarts)) return false;
   if (server.succeeded() && service.restart != RolePlan::Restart::kAlways) return false;
   if (lifetime >= kLifetimeThatResetsDelay) delay_ = Duration::zero();
@@ -134,6 +164,7 @@ bool Restarts::await_restart(const Job& server, Duration lifetime) {
   machine_.log(fmt::format("(the program {}, and restarts in {} ms)",
                            guest::describe_status(*server.status), delay_ / 1ms));
   reach(machine_.env(), kRestartProbe);
+  if (!server.succeeded() && machine_.rules().explains_exits) report_hidden_crash(machine_, server);
   machine_.env().sleep(delay_);
   counts_of(machine_).life_began = machine_.env().scheduler().now();
   return true;
@@ -151,8 +182,11 @@ void watch_health(Machine& machine, const std::shared_ptr<Job>& server) {
     if (!await_certain_membership(machine)) return emit_observation(env, kHealthEvent, {});
     for (;;) {
       const std::shared_ptr<Job> job = server;
+      const bool has_done_its_work =
+          has_completed(machine) &&
+          (is_awaited(machine, Condition::kCompleted) || !has_health_check(machine));
       const std::string problem =
-          job == nullptr || has_completed(machine) ? "" : examine_health(machine, *job);
+          job == nullptr || has_done_its_work ? "" : examine_health(machine, *job);
       emit_observation(env, kHealthEvent, {.bytes = problem});
       if (!problem.empty()) {
         env.sleep(machine.shared().looks->pause_after(healing, kHealthPause));

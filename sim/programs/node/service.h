@@ -13,6 +13,7 @@ namespace seedbed::programs {
 inline constexpr char kHostProgramProbe[] = "servers.host_program";
 inline constexpr char kNotSimulatedProbe[] = "servers.not_simulated";
 inline constexpr char kRestartProbe[] = "servers.restart";
+inline constexpr char kOptionalHealthProbe[] = "servers.optional_health";
 inline constexpr char kOnlyHealthProbe[] = "servers.only_health";
 // A `choice` event of a server after the faults. Its bytes are a verb phrase that says what is
 // wrong, or empty if the server is healthy.
@@ -25,8 +26,12 @@ void await_dependencies(Machine& machine);
 // Tells the nodes that depend on this one that its server has started.
 void announce_start(Machine& machine);
 
-// True if other roles wait for the node's command to end, and it has succeeded. It then never runs
-// again.
+// The node has not got healthy in `waited`. True if no service requires its health, and the time
+// for that is over. Its health is then not checked again.
+bool gives_up_optional_health(const Machine& machine, Duration waited);
+
+// True if the node's command has succeeded, and never runs again: other roles have waited for its
+// end, or it is that of a container without the policy "always".
 bool has_completed(const Machine& machine);
 
 // The restart policy of a server, for one incarnation of its node.

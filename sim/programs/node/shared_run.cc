@@ -74,12 +74,21 @@ void SharedRun::on_event(const TraceEvent& event) {
     nodes[event.node].lost_power |= event.bytes != kProcessKilled;
   } else if (event.kind == EventKind::kDiskComplete) {
     const auto is = [&](Error error) { return event.value == static_cast<uint64_t>(error) + 1; };
-    if (is(Error::kIo) || is(Error::kNoSpace)) nodes[event.node].had_disk_error = true;
+    if (is(Error::kIo) || is(Error::kNoSpace))
+      mark_users_of_disk(event.node, &NodeState::had_disk_error);
   } else if (const FaultInfo* fault = find_fault(event.name)) {
     const bool begins = event.kind == EventKind::kFaultBegin;
     has_had_fault = true;
     show("==", fmt::format("{} {}: {}", event.name, begins ? "begins" : "ends", event.bytes));
-    if (takes_disks(fault->cost)) nodes[event.node].disk_is_damaged = true;
+    if (takes_disks(fault->cost)) mark_users_of_disk(event.node, &NodeState::disk_is_damaged);
+  }
+}
+
+void SharedRun::mark_users_of_disk(NodeId node, bool NodeState::*flag) {
+  nodes[node].*flag = true;
+  for (const auto& [name, machine] : machines) {
+    if (!machine.nodes().contains(node)) continue;
+    for (const NodeId neighbour : machine.nodes()) nodes[neighbour].*flag = true;
   }
 }
 

@@ -13,6 +13,7 @@
 #include "sim/guest/run_state.h"
 #include "sim/programs/channels/late_looks.h"
 #include "sim/programs/channels/latest_turns.h"
+#include "sim/programs/disk/shared_machine.h"
 #include "sim/programs/network/certificate_watch.h"
 #include "sim/programs/network/orphaned_connections.h"
 #include "sim/programs/node/container/mount_watch.h"
@@ -35,6 +36,8 @@ class SharedRun final : public EventSink {
     bool has_started = false;       // its server has; only in a run with services
     bool has_completed = false;     // see service.h
     bool is_ready = false;
+    Time first_healthy = kNever;       // when its health check first succeeded
+    bool may_be_unhealthy = false;     // see gives_up_optional_health()
     bool is_ready_for_finals = false;  // see final_turns.h
     bool client_exited = false;        // with status 0, so a restart does not run it again
     bool had_disk_error = false;       // in this incarnation
@@ -61,6 +64,7 @@ class SharedRun final : public EventSink {
   std::shared_ptr<ProgramCounts> counts;
   std::shared_ptr<LatestTurns> turns = std::make_shared<LatestTurns>();
   std::map<NodeId, NodeState> nodes;
+  std::map<std::string, SharedMachine> machines;  // by RolePlan::shared_machine
   OrphanedConnections orphans;
   MountWatch mounts;
   CertificateWatch certificates;
@@ -71,6 +75,8 @@ class SharedRun final : public EventSink {
   Signal node_got_ready;                 // also when one starts or completes, or all are set up
 
  private:
+  void mark_users_of_disk(NodeId node, bool NodeState::*flag);
+
   Scheduler& scheduler_;
   std::unique_ptr<EventSink> stop_at_deadline_;  // null without a RealDeadline
 };

@@ -107,6 +107,7 @@ class ServerHost final : public Process, public SocketOwner {
   void start_server() {
     JobOptions options = job_of_role(machine_, command_of_server());
     options.line = machine_.line_of_program(options.line);
+    options.purpose = guest::CommandPurpose::kMain;
     // A template serves only the first start of an incarnation.
     options.uses_template = machine_.role().restart_from_template() && server_ == nullptr;
     server_ = machine_.start(std::move(options));
@@ -161,6 +162,7 @@ class ClientHost final : public Process {
     });
     JobOptions options = job_of_role(machine_, machine_.plan().command.line);
     options.line = machine_.line_of_program(options.line);
+    options.purpose = guest::CommandPurpose::kMain;
     options.keeps_input_open = true;
     options.uses_template = machine_.role().restart_from_template();
     client_ = machine_.start(std::move(options));

@@ -31,7 +31,7 @@ Supervision default_supervision() {
   settings.set_level(Supervision::AUTO);
   settings.set_switch_percent(5);
   settings.set_processors(4);
-  settings.set_rules(Supervision::SECOND);
+  settings.set_rules(Supervision::THIRD);
   return settings;
 }
 
@@ -45,7 +45,7 @@ std::optional<Objection> objection_to_supervision(const Supervision& settings,
     return objection("level", " is none of AUTO, SUPERVISED, UNMODIFIED");
   if (settings.level() == Supervision::LEGACY) return std::nullopt;
   if (!Supervision::Rules_IsValid(settings.rules()))
-    return objection("rules", " is neither FIRST nor SECOND");
+    return objection("rules", " is none of FIRST, SECOND, THIRD");
   if (const int percent = settings.switch_percent(); percent < 0 || percent > 100)
     return objection("switch_percent", fmt::format(" = {} is outside 0..100", percent));
   if (const int processors = settings.processors(); processors < 1 || processors > 64)
@@ -103,7 +103,7 @@ guest::GuestOptions guest_options(Env& env, const Supervision& settings, const S
   options.start_delay = Duration(env.random(kStartDelay, kMaxStartDelay.count()));
   options.files = run.files_of(options.name, options.command,
                                {settings.shared_path().begin(), settings.shared_path().end()});
-  if (options.files->closed() == nullptr && options.files->own_root() == nullptr)
+  if (options.files->closed() == nullptr && options.files->root_files() == nullptr)
     options.files->close(closed_environment_of(settings, setup));
   options.min_sleep = std::chrono::microseconds(settings.min_sleep_us());
   options.rules = rules_of(settings);

@@ -18,9 +18,7 @@ using servers::wire::Service;
 ImagePlan image_of_service(const Service& service, const std::string& directory) {
   ImagePlan image{.name = {service.image(), directory},
                   .entry_point = {service.entrypoint().begin(), service.entrypoint().end()},
-                  .directory = service.working_dir(),
                   .user = service.user()};
-  for (const auto& mount : service.mount()) image.mounts[mount.target()] = mount.source();
   if (!service.has_build()) return image;
   const auto& build = service.build();
   image.name = {"built in " + (build.context().empty() ? "." : build.context()), directory,
@@ -31,13 +29,60 @@ ImagePlan image_of_service(const Service& service, const std::string& directory)
   return image;
 }
 
+FilesPlan files_of_service(const Service& service) {
+  const auto if_set = [](bool is_set, uint32_t value) {
+    return is_set ? std::optional(value) : std::nullopt;
+  };
+  const auto& build = service.host_build();
+  FilesPlan files{.directory = service.working_dir(),
+                  .is_read_only = service.read_only(),
+                  .build_context = build.context(),
+                  .ignored_in_context = {build.ignored().begin(), build.ignored().end()}};
+  for (const auto& mount : service.mount()) {
+    files.mounts[mount.target()] = {.type = mount_type_named(mount.type()).value(),
+                                    .source = mount.source(),
+                                    .content = mount.content(),
+                                    .mode = if_set(mount.has_mode(), mount.mode()),
+                                    .user = if_set(mount.has_uid(), mount.uid()),
+                                    .group = if_set(mount.has_gid(), mount.gid()),
+                                    .is_read_only = mount.read_only(),
+                                    .begins_empty = mount.no_copy(),
+                                    .is_secret = mount.secret()};
+  }
+  for (const auto& copy : build.copy()) {
+    files.copies.push_back(
+        {copy.source(), copy.target(), if_set(copy.has_mode(), copy.mode()), copy.build_results()});
+  }
+  return files;
+}
+
+void assign_shared_machines(std::vector<RolePlan>& roles) {
+  std::map<std::string, const RolePlan*> first_users;  // by volume
+  for (RolePlan& role : roles) {
+    for (const auto& [target, mount] : role.files.mounts) {
+      if (mount.type != MountPlan::Type::kVolume || mount.source.empty()) continue;
+      role.shared_machine = role.name();
+      const std::string joined =
+          first_users.try_emplace(mount.source, &role).first->second->shared_machine;
+      for (RolePlan& other : roles) {
+        if (other.shared_machine == joined) other.shared_machine = role.name();
+      }
+    }
+  }
+}
+
 ContainerPlan plan_of_container(const servers::wire::Container& container) {
   ContainerPlan plan{.name = container.name(),
                      .hostname = container.hostname(),
                      .networks = {container.network().begin(), container.network().end()},
                      .takes_image_health_check = !container.without_image_health_check(),
                      .is_stand_in = container.is_stand_in(),
-                     .ignored_build_steps = container.ignored_build_steps()};
+                     .ignored_build_steps = container.ignored_build_steps(),
+                     .could_use_image = container.could_use_image(),
+                     .has_init = container.init(),
+                     .extra_hosts = {container.extra_host().begin(), container.extra_host().end()}};
+  if (container.has_optional_health_ms())
+    plan.time_for_optional_health = container.optional_health_ms() * 1ms;
   if (container.has_health_timeout_ms()) plan.health_timeout = container.health_timeout_ms() * 1ms;
   return plan;
 }
@@ -52,6 +97,8 @@ Duration patience_of(const run::Scenario& data, const Options& options) {
 
 void apply_service(const Service& service, const Options& options, RolePlan& role) {
   if (runs_in_image(service)) role.image = image_of_service(service, role.command.directory);
+  role.files = files_of_service(service);
+  role.further_groups.assign(service.group_add().begin(), service.group_add().end());
   for (const auto& one : service.depends_on())
     role.depends_on.push_back({one.role(), condition_named(one.condition()).value()});
   role.aliases.assign(service.alias().begin(), service.alias().end());
@@ -100,6 +147,7 @@ ProgramPlan plan_of(const run::Scenario& data, const google::protobuf::Message* 
     if (of_servers != nullptr) apply_options(*of_servers, plan.roles.back());
     plan.has_containers |= plan.roles.back().container.has_value();
   }
+  assign_shared_machines(plan.roles);
   // A Compose file asks for a set-up phase with this command, and an image may lack the program.
   const run::Role* const first_server = role_of(data, NodeId{1});
   if (first_server != nullptr && plan.of(*first_server).image) std::erase(plan.setup, "true");
@@ -121,6 +169,15 @@ std::optional<RolePlan::Restart> restart_named(std::string_view name) {
   if (name.empty()) return RolePlan::Restart::kNo;
   if (name == "on-failure") return RolePlan::Restart::kOnFailure;
   if (name == "always") return RolePlan::Restart::kAlways;
+  return std::nullopt;
+}
+
+std::optional<MountPlan::Type> mount_type_named(std::string_view name) {
+  if (name.empty() || name == "bind") return MountPlan::Type::kBind;
+  if (name == "link") return MountPlan::Type::kLink;
+  if (name == "volume") return MountPlan::Type::kVolume;
+  if (name == "tmpfs") return MountPlan::Type::kTmpfs;
+  if (name == "text") return MountPlan::Type::kText;
   return std::nullopt;
 }
 

@@ -32,10 +32,48 @@ namespace seedbed::programs {
 // The container image in which the programs of a role run.
 struct ImagePlan {
   container::ImageName name;
-  std::vector<std::string> entry_point;       // empty: the image's; one empty word: none
-  std::string directory;                      // empty: the image's
-  std::string user;                           // empty: the image's
-  std::map<std::string, std::string> mounts;  // paths of the host, by target
+  std::vector<std::string> entry_point;  // empty: the image's; one empty word: none
+  std::string user;                      // empty: the image's
+};
+
+// The fields are those of the message Mount.
+struct MountPlan {
+  enum class Type { kBind, kLink, kVolume, kTmpfs, kText };
+
+  bool has_file_of_host() const { return type == Type::kBind || type == Type::kLink; }
+
+  Type type = Type::kBind;
+  std::string source = {};
+  std::string content = {};
+  std::optional<uint32_t> mode = {};
+  std::optional<uint32_t> user = {};
+  std::optional<uint32_t> group = {};
+  bool is_read_only = false;
+  bool begins_empty = false;
+  bool is_secret = false;
+};
+
+// The fields are those of the message Copy.
+struct CopyPlan {
+  std::string source;
+  std::string target;
+  std::optional<uint32_t> mode;
+  bool has_build_results = false;
+};
+
+// What a role sees over the files of its image or of the host. Paths of the host count from the
+// folder of the role's command.
+struct FilesPlan {
+  bool is_empty() const {
+    return directory.empty() && mounts.empty() && copies.empty() && !is_read_only;
+  }
+
+  std::string directory;                    // in which commands start; may be empty
+  std::map<std::string, MountPlan> mounts;  // by target
+  bool is_read_only = false;
+  std::vector<CopyPlan> copies;
+  std::string build_context;
+  std::vector<std::string> ignored_in_context;
 };
 
 // What Docker would do for the nodes of a role, beyond the rules of any service (node/container/).
@@ -47,6 +85,10 @@ struct ContainerPlan {
   bool takes_image_health_check = true;
   bool is_stand_in = false;
   std::string ignored_build_steps;
+  bool could_use_image = false;
+  bool has_init = false;
+  std::vector<std::string> extra_hosts;
+  std::optional<std::chrono::nanoseconds> time_for_optional_health;
 };
 
 struct RolePlan {
@@ -69,6 +111,10 @@ struct RolePlan {
   std::optional<User> user = {};                 // none: the image's, or the supervisor's default
   std::optional<std::string> data_command = {};  // fills /data once for all seeds
   bool is_test = false;                          // a client whose command is an ordinary test
+  std::vector<std::string> further_groups = {};
+  FilesPlan files = {};
+  // Roles that share volumes run on one machine, which is named after one of them. Otherwise empty.
+  std::string shared_machine = {};
 
   // What a container engine would do for its nodes (node/service.h).
   std::vector<Dependency> depends_on = {};
@@ -111,6 +157,7 @@ servers::wire::Options* options_of_servers(Scenario& scenario);
 // The spellings of a service's fields. Nothing if the name is unknown.
 std::optional<RolePlan::Condition> condition_named(std::string_view name);
 std::optional<RolePlan::Restart> restart_named(std::string_view name);
+std::optional<MountPlan::Type> mount_type_named(std::string_view name);
 std::optional<int> stop_signal_named(std::string_view name);  // "SIGTERM", "term" or "15"
 // True for labels of up to 63 small letters, digits, '_' and '-', with dots between them.
 bool is_host_name(std::string_view name);

@@ -7,7 +7,11 @@
 namespace seedbed::programs {
 
 inline const ProgramRules& rules_of(const maelstrom::wire::Supervision& settings) {
-  return settings.rules() == maelstrom::wire::Supervision::FIRST ? kFirstRules : kSecondRules;
+  switch (settings.rules()) {
+    case maelstrom::wire::Supervision::FIRST: return kFirstRules;
+    case maelstrom::wire::Supervision::SECOND: return kSecondRules;
+    default: return kThirdRules;
+  }
 }
 
 }  // namespace seedbed::programs

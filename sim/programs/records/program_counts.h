@@ -35,6 +35,7 @@ struct ProgramCounts {
     uint64_t log_lines = 0;                           // of a server, only those of its command
     std::map<std::string, FailedLookUps> unresolved;  // by name
 
+    std::map<NodeId, Time> refused_by;  // when each refused its latest connection, if it did
     uint64_t exits = 0;
     std::vector<Time> failures;  // the exits with an error that no fault of the disk explains
     std::string last_failure;    // its status and its last line

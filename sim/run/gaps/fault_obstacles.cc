@@ -23,8 +23,10 @@ namespace {
 constexpr uint32_t kSampledTargets = 999;
 
 // The dose with the magnitude and the duration that take least from the bounds.
-FaultDose mildest_form_of(FaultDose dose) {
-  dose.slots = kSampledTargets;
+FaultDose mildest_form_of(FaultDose dose, const Topology& topology) {
+  // Few nodes can be struck in few ways.
+  const size_t nodes = topology.servers.size() + topology.clients.size();
+  dose.slots = static_cast<uint32_t>(std::min<size_t>(kSampledTargets, 4 * nodes * nodes * nodes));
   dose.odds = Ratio(1, 1);
   dose.min_magnitude = dose.max_magnitude =
       std::clamp<int64_t>(0, dose.min_magnitude, dose.max_magnitude);
@@ -180,7 +182,7 @@ std::optional<FaultObstacle> FaultObstacles::in_targets(const FaultDose& dose) c
                          "Give the role a `leader` command, which needs protocol: \"servers\""};
   }
   Choices choices(0);
-  FaultPlan plan = draw_plan(choices, {.doses = {mildest_form_of(dose)}}, topology_);
+  FaultPlan plan = draw_plan(choices, {.doses = {mildest_form_of(dose, topology_)}}, topology_);
   std::optional<FaultObstacle> excess;
   for (Fault& fault : plan.faults) {
     if (seeks_leader) {

@@ -1,5 +1,5 @@
 // tests/programs/kept_tests/identity_test.py has the reports of real runtimes.
-#include "sim/programs/checks/crash_reports.h"
+#include "sim/programs/records/crash_reports.h"
 
 #include <gtest/gtest.h>
 

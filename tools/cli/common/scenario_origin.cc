@@ -9,6 +9,7 @@
 
 #include "sim/core/strings.h"
 #include "sim/run/plan/subject.h"
+#include "tools/cli/common/scenario_source.h"
 
 namespace seedbed {
 namespace {
@@ -34,8 +35,10 @@ std::vector<std::string> unquoted_words(std::string_view line) {
 std::vector<std::string> settings_in(std::string_view options) {
   const std::vector<std::string> words = unquoted_words(options);
   std::vector<std::string> settings;
-  for (size_t i = 0; i + 1 < words.size(); ++i) {
+  for (size_t i = 0; i < words.size(); ++i) {
     const std::string& option = words[i];
+    if (option == "--images") settings.emplace_back(kImagesSetting);
+    if (i + 1 == words.size()) break;
     if (option != "--set" && option != "--command" && option != "--level") continue;
     std::string value = words[++i];
     if (option == "--set") {

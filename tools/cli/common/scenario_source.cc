@@ -1,5 +1,6 @@
 #include "tools/cli/common/scenario_source.h"
 
+#include <algorithm>
 #include <string>
 #include <vector>
 
@@ -16,7 +17,7 @@ namespace {
 
 bool is_valid_with(Scenario scenario, TypedSettings settings) {
   std::vector<std::string> unapplied(settings.begin(), settings.end());
-  std::erase_if(unapplied, is_kit_setting);
+  std::erase_if(unapplied, is_applied_by_loading);
   if (unapplied.empty()) return false;
   try {
     set_fields(scenario, unapplied);
@@ -33,6 +34,8 @@ LoadedScenario load_scenario_file(const ScenarioFile& file, const std::string& p
                                   const Variables& made_up_secrets) {
   if (compose_file::is_compose_file(file.path))
     return load_compose_scenario(file, context, settings, made_up_secrets);
+  if (std::ranges::count(settings, kImagesSetting) > 0)
+    throw ConfigError(place + ": --images is for Compose files");
   if (has_json_suffix(file.path.native()))
     return load_json_scenario(file, place, context, settings);
   const std::string text = plain_text(read_file(file.path));

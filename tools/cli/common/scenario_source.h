@@ -23,8 +23,14 @@ struct LoadedScenario {
 // The arguments of --set.
 using TypedSettings = std::span<const std::string>;
 
-// True for an assignment to options.kit. Loading applies those, and the caller all others.
+// The flag --images, as a setting.
+inline constexpr const char* kImagesSetting = "x-seedbed.images=true";
+
 inline bool is_kit_setting(std::string_view setting) { return setting.starts_with("options.kit."); }
+// Loading applies these settings, and the caller all others.
+inline bool is_applied_by_loading(std::string_view setting) {
+  return is_kit_setting(setting) || setting == kImagesSetting;
+}
 
 // `place` is how messages call the file. Prints warnings to stderr, and throws ConfigError.
 LoadedScenario load_scenario_file(const ScenarioFile& file, const std::string& place,

@@ -10,6 +10,7 @@
 #include "sim/core/check.h"
 #include "sim/core/strings.h"
 #include "sim/driver/load/named_programs.h"
+#include "sim/driver/load/named_secrets.h"
 #include "sim/driver/load/program_files.h"
 #include "sim/explore/campaign/detection.h"
 #include "sim/run/gaps/futile_faults.h"
@@ -37,6 +38,9 @@ void SelectionArguments::add_to(CLI::App& verb) {
                   "unmodified (do not), or auto (supervise unless they use Seedbed's node library) "
                   "[the scenario's, or auto]")
       ->type_name("LEVEL");
+  verb.add_flag(
+      "--images", images,
+      "Run the services of a Compose file in their images, which Docker or Podman supplies");
   verb.add_flag("--real-time", real_time,
                 "Run the program in real time. Such a run cannot be reproduced");
   verb.add_option("--scenarios", directory, "Look up the names of scenarios only in DIR")
@@ -134,6 +138,7 @@ Selection select(const Context& context, const SelectionArguments& typed,
   SelectionArguments arguments = typed;
   if (arguments.command) arguments.command = concealed(*arguments.command);
   for (std::string& setting : arguments.settings) setting = concealed(setting);
+  if (arguments.images) arguments.settings.emplace_back(kImagesSetting);
   const ScenarioFile file = context.scenario_files(arguments.directory).find(wanted);
   const std::string place =
       file.path.lexically_normal().lexically_proximate(std::filesystem::current_path()).string();
@@ -154,11 +159,11 @@ Selection select(const Context& context, const SelectionArguments& typed,
   locate_command(arguments, place, selection);
   choose_level(arguments, selection);
   std::vector<std::string> unapplied = arguments.settings;
-  std::erase_if(unapplied, is_kit_setting);
+  std::erase_if(unapplied, is_applied_by_loading);
   set_fields(selection.scenario, unapplied);
   for (const std::string& setting : arguments.settings) {
     if (!selection.changes.empty()) selection.changes += ' ';
-    selection.changes += "--set " + shell_word(setting);
+    selection.changes += setting == kImagesSetting ? "--images" : "--set " + shell_word(setting);
   }
   if (!selection.changes.empty()) selection.options += ' ' + selection.changes;
   if (arguments.clients_only) reduce_to_client_checks(selection);

@@ -22,6 +22,7 @@ struct SelectionArguments {
   bool real_time = false;
   std::optional<std::string> level;
   bool clients_only = false;
+  bool images = false;
   Variables made_up_secrets{};  // of kept reproducers; not typed
 
   void add_to(CLI::App& verb);

@@ -9,7 +9,11 @@
 #include "sim/compose/scenario_text.h"
 #include "sim/compose/translation.h"
 #include "sim/core/join.h"
+#include "sim/driver/load/calm_trial.h"
+#include "sim/driver/load/named_programs.h"
 #include "sim/history/printable.h"
+#include "sim/image/fetch.h"
+#include "sim/run/roles/program_roles.h"
 #include "sim/run/text/unknown_protocol.h"
 #include "tools/cli/common/json.h"
 #include "tools/cli/common/safe_output.h"
@@ -23,44 +27,66 @@ void print_compose_warnings(const compose_file::Warnings& warnings, const Contex
     fmt::print(stderr, "{}: warning: {}\n", context.program.name, printable(warning.line));
 }
 
-// Reads Compose files with the variables of this process, and made-up secrets.
-compose_file::Project read_compose_project(const std::vector<std::filesystem::path>& files,
-                                           const Context& context,
-                                           const Variables& made_up_secrets) {
-  compose_file::Project project =
-      compose_file::read_project_for_run(files, variables_of_process(), made_up_secrets);
-  print_compose_warnings(project.warnings, context);
-  if (project.lacks_env_file)
-    context.driver().warn(
-        "an env file is absent, so Seedbed uses a reproducer's made-up secrets instead");
-  std::vector<std::string> names;
-  for (const auto& [name, value] : project.made_up_secrets) names.push_back(name);
-  if (names.empty()) return project;
-  fmt::print(stderr,
-             "{}: note: the programs get made-up values for the secrets in {}. If one must match a "
-             "file, name it in `x-seedbed: {{secrets: {{keep: [NAME]}}}}`\n",
-             context.program.name, printable(join_with(names, ", ")));
-  return project;
-}
-
 struct ComposeTranslation {
   compose_file::Project project;
   compose_file::ScenarioText text;
 };
 
 // The scenario's paths count from the folder of the first file.
-ComposeTranslation translate_compose_files(const std::vector<std::filesystem::path>& files,
-                                           const Context& context, TypedSettings settings = {},
-                                           const Variables& made_up_secrets = {}) {
+ComposeTranslation translate_compose_files(
+    const std::vector<std::filesystem::path>& files, const Context& context, TypedSettings settings,
+    const Variables& made_up_secrets = {},
+    compose_file::SecretValues values = compose_file::SecretValues::kMadeUp) {
   const auto servers = std::ranges::find(context.protocols, "servers", &ProtocolSpec::name);
   if (servers == context.protocols.end())
     throw UnknownProtocol({.name = "servers", .place = files.front().native()}, {});
-  const compose_file::Project project = read_compose_project(files, context, made_up_secrets);
+  const compose_file::Project project =
+      compose_file::read_project_for_run(files, variables_of_process(), made_up_secrets, values);
+  const bool is_first_reading = values == compose_file::SecretValues::kMadeUp;
+  if (is_first_reading) print_compose_warnings(project.warnings, context);
   compose_file::Warnings warnings;
   const compose_file::Tree fields = compose_file::translate(
-      project, std::filesystem::absolute(files.front()).parent_path(), warnings, settings);
-  print_compose_warnings(warnings, context);
+      project, std::filesystem::absolute(files.front()).parent_path(), warnings, settings,
+      {.prefers_images = std::ranges::count(settings, kImagesSetting) > 0,
+       .has_engine = container::has_engine});
+  if (is_first_reading) print_compose_warnings(warnings, context);
   return {project, {fields, *servers}};
+}
+
+// `sentence` has a place for the names.
+void print_about_variables(const Variables& variables, std::string_view sentence,
+                           const Context& context) {
+  std::vector<std::string> names;
+  for (const auto& [name, value] : variables) names.push_back(name);
+  if (names.empty()) return;
+  fmt::print(stderr, "{}: {}\n", context.program.name,
+             fmt::format(fmt::runtime(sentence), printable(join_with(names, ", "))));
+}
+
+void print_notes_on_secrets(const ComposeTranslation& read, const Context& context) {
+  if (read.project.lacks_env_file)
+    context.driver().warn(
+        "an env file is absent, so Seedbed uses a reproducer's made-up secrets instead");
+  print_about_variables(
+      read.project.made_up_secrets,
+      "note: the programs get made-up values for the secrets in {}. If one must match a "
+      "file, name it in `x-seedbed: {{secrets: {{keep: [NAME]}}}}`",
+      context);
+  print_about_variables(
+      read.project.hidden_values,
+      "note: git does not track the values of {}, so reproducers only name these variables. To "
+      "store one, name it in `x-seedbed: {{secrets: {{public: [NAME]}}}}`",
+      context);
+  Variables stored = read.project.exposed_values;
+  std::erase_if(stored, [&](const auto& one) {
+    return read.text.text().find(one.second) == std::string::npos;
+  });
+  print_about_variables(
+      stored,
+      "warning: reproducers will hold the values of {}, because Seedbed itself needs them, for "
+      "example as a path or the name of an image. If that is fine, name them in "
+      "`x-seedbed: {{secrets: {{public: [NAME]}}}}`",
+      context);
 }
 
 Scenario load_translation(const compose_file::ScenarioText& translation, const ScenarioFile& file,
@@ -68,6 +94,38 @@ Scenario load_translation(const compose_file::ScenarioText& translation, const S
   return translation.parse_with(context.protocols, [&](auto text, auto place) {
     return load_scenario_text(text, file, place, context, settings);
   });
+}
+
+// Throws ConfigError if the scenario cannot run.
+bool translation_passes(const ComposeTranslation& read, const ScenarioFile& file,
+                        const Context& context, TypedSettings settings) {
+  Scenario scenario = load_translation(read.text, file, context, settings);
+  std::vector<std::string> changes(settings.begin(), settings.end());
+  std::erase_if(changes, is_applied_by_loading);
+  changes.emplace_back("options.show_stderr=false");
+  locate_programs(scenario.data, file.path.parent_path());
+  set_fields(scenario, changes);
+  if (const std::optional<Objection> missing = missing_for_servers(scenario))
+    throw ConfigError(fmt::format("{}: {}", read.text.place_of(missing->field), missing->what));
+  return passes_without_faults(scenario);
+}
+
+// Only a run can tell whether the programs work with made-up secrets.
+ComposeTranslation translate_with_working_secrets(const ScenarioFile& file, const Context& context,
+                                                  TypedSettings settings, const Variables& stored) {
+  ComposeTranslation made_up = translate_compose_files({file.path}, context, settings, stored);
+  const Variables& values = made_up.project.made_up_secrets;
+  // A reproducer's own values were tried when it was recorded.
+  if (std::ranges::includes(stored, values) || translation_passes(made_up, file, context, settings))
+    return made_up;
+  ComposeTranslation real = translate_compose_files({file.path}, context, settings, stored,
+                                                    compose_file::SecretValues::kReal);
+  if (!translation_passes(real, file, context, settings)) return made_up;
+  print_about_variables(values,
+                        "note: the programs fail with made-up values for {}, so they get the real "
+                        "ones, which no reproducer holds",
+                        context);
+  return real;
 }
 
 Json json_of_mount(const compose_file::Mount& mount) {
@@ -111,7 +169,8 @@ Json json_of_service(const compose_file::Service& service) {
 LoadedScenario load_compose_scenario(const ScenarioFile& file, const Context& context,
                                      TypedSettings settings, const Variables& made_up_secrets) {
   const ComposeTranslation read =
-      translate_compose_files({file.path}, context, settings, made_up_secrets);
+      translate_with_working_secrets(file, context, settings, made_up_secrets);
+  print_notes_on_secrets(read, context);
   return {load_translation(read.text, file, context, settings),
           [text = read.text](std::string_view field) { return text.place_of(field); },
           compose_file::default_faults_of(read.project), read.project.lacks_env_file};
@@ -127,7 +186,10 @@ int print_compose_project(const ComposeArguments& arguments, const Context& cont
       json["services"][service.name] = json_of_service(service);
     print_file_content(dump(json));  // with the real secrets, as Docker prints them
   } else {
-    const compose_file::ScenarioText scenario = translate_compose_files(files, context).text;
+    const std::vector<std::string> settings(arguments.images ? 1 : 0, kImagesSetting);
+    const ComposeTranslation read = translate_compose_files(files, context, settings);
+    print_notes_on_secrets(read, context);
+    const compose_file::ScenarioText& scenario = read.text;
     load_translation(scenario, {.name = arguments.files.front(), .path = files.front()}, context,
                      {});
     fmt::print("{}", scenario.text());

@@ -11,6 +11,7 @@ namespace seedbed {
 struct ComposeArguments {
   std::vector<std::string> files;
   bool json = false;
+  bool images = false;
 };
 
 // Returns the exit code. Prints warnings to stderr, and throws ConfigError.

@@ -18,6 +18,7 @@ void add_compose(CLI::App& app, const Context& context, Command* chosen) {
                             "  seedbed compose compose.yaml --json");
   verb.add_option("FILE", arguments->files, "Compose files; later ones override earlier ones")
       ->required();
+  verb.add_flag("--images", arguments->images, "Let the services run in their images");
   verb.add_flag("--json", arguments->json, "Print the resolved services as JSON instead");
   verb.callback([=, &context] {
     *chosen = [=, &context] { return print_compose_project(*arguments, context); };

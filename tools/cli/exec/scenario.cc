@@ -5,17 +5,20 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <cstring>
 #include <filesystem>
 
 #include "sim/child/command.h"
 #include "sim/child/quoted_word.h"
+#include "sim/child/secrets/secret_rules.h"
 #include "sim/child/secrets/secrets.h"
 #include "sim/core/check.h"
 #include "sim/driver/files/reproducer_files.h"
 #include "sim/driver/flaky/go_test_binary.h"
 #include "sim/driver/load/named_programs.h"
+#include "sim/driver/load/named_secrets.h"
 #include "sim/programs/plan/options.pb.h"
 #include "sim/programs/plan/program_plan.h"
 #include "tools/cli/common/arguments.h"
@@ -41,11 +44,30 @@ constexpr std::string_view kExecScenario = R"(
   })";
 constexpr size_t kMaxExecInputBytes = size_t{64} << 20;
 
+// A secret that no variable holds cannot become a reference.
+void warn_of_secret_arguments(const std::vector<std::string>& words) {
+  for (size_t i = 1; i < words.size(); ++i) {
+    const std::string word = concealed(words[i]);
+    const bool follows_option = words[i - 1].starts_with("--") && !word.starts_with('-');
+    const auto is_stored = [](const std::string& secret) {
+      return is_distinctive(secret) && referenced_secrets(secret).empty();
+    };
+    if (std::ranges::none_of(secret_parts(follows_option ? words[i - 1] : "", word), is_stored))
+      continue;
+    fmt::print(stderr,
+               "warning: argument {} of the command seems to hold a secret, which reports and "
+               "reproducers will show. Export it in a variable such as MY_SECRET, and they name "
+               "only that variable\n",
+               i);
+  }
+}
+
 void set_exec_command(run::Scenario& data, const std::vector<std::string>& words) {
   const ChildCommand command{.line = line_of_words(words),
                              .directory = std::filesystem::current_path()};
   if (const std::string complaint = complaint_about(command); !complaint.empty())
     throw ConfigError(complaint);
+  warn_of_secret_arguments(words);
   data.set_command(without_placeholders(command.line));
   data.set_directory(command.directory);
 }
@@ -117,7 +139,6 @@ void apply_exec_arguments(Scenario& scenario, const ExecArguments& arguments) {
   if (const auto input = exec_input(arguments))
     programs::options_of_servers(scenario)->mutable_exec()->set_input(concealed(*input));
   require_secrets(scenario);
-  if (!names_of_secrets().empty()) treat_as_public(to_text(scenario));
 }
 
 Scenario exec_scenario(const ExecArguments& arguments, const Context& context) {

@@ -17,6 +17,7 @@
 #include "sim/run/gaps/gaps.h"
 #include "sim/run/plan/clients_only.h"
 #include "sim/run/plan/subject.h"
+#include "sim/run/roles/hidden_crashes.h"
 #include "sim/run/roles/program_roles.h"
 #include "tools/cli/common/progress.h"
 #include "tools/cli/common/reproducers.h"
@@ -388,6 +389,7 @@ void add_coverage(Page& page, const Hunt& hunt) {
   Tally probes = totals.probes;
   std::erase_if(probes, [](const auto& probe) { return !is_goal(probe.first); });
   if (probes.empty()) probes = totals.probes;
+  std::erase_if(probes, [](const auto& probe) { return is_hidden_crash(probe.first); });
   if (probes.empty()) return;
   const auto reached = std::count_if(probes.begin(), probes.end(),
                                      [](const auto& probe) { return probe.second > 0; });

@@ -11,6 +11,7 @@
 #include "sim/guest/trace/launch.h"
 #include "sim/image/account.h"
 #include "sim/image/image.h"
+#include "sim/image/store.h"
 #include "sim/programs/plan/program_plan.h"
 #include "sim/programs/plan/server_kit.h"
 #include "tools/cli/common/partial_program.h"
@@ -44,6 +45,7 @@ std::vector<std::string> program_environment(const std::string&, uint64_t,
 namespace seedbed::container {
 
 std::shared_ptr<const Image> load_image(const ImageName&) { throw PartsNotLinked(); }
+void trim_images() { throw PartsNotLinked(); }
 Account account_of(const std::string&, const guest::PackedFiles&) { throw PartsNotLinked(); }
 
 }  // namespace seedbed::container

@@ -68,7 +68,7 @@ void add_serve(CLI::App& app, const Context& context, Command* chosen) {
       ->type_name("N");
   arguments->selection.add_to(verb);
   // These select programs, which cannot be served.
-  for (const char* name : {"--command", "--level", "--real-time"}) {
+  for (const char* name : {"--command", "--level", "--images", "--real-time"}) {
     verb.remove_option(verb.get_option(name));
   }
   verb.callback(

@@ -67,8 +67,8 @@ ExplainSubject subject_of_file(const ExplainArguments& arguments, const Context&
     throw ConfigError(fmt::format(
         "'{}' is no reproducer or trace; for a scenario, say which run with --seed", path));
   }
-  if (selection.mutant || !selection.settings.empty() || selection.command || selection.level ||
-      selection.directory || selection.real_time) {
+  if (selection.mutant || selection.images || !selection.settings.empty() || selection.command ||
+      selection.level || selection.directory || selection.real_time) {
     throw ConfigError(
         fmt::format("{} has its own scenario: options that change one go with --seed", path));
   }

@@ -11,6 +11,7 @@
 #include "sim/child/host/host_view.h"
 #include "sim/child/host/project.h"
 #include "sim/child/secrets/secret_rules.h"
+#include "sim/child/secrets/secrets.h"
 #include "sim/child/test_template.h"
 #include "sim/core/hash.h"
 #include "sim/core/strings.h"
@@ -45,7 +46,7 @@ FileFacts read_facts(const std::string& path, const std::string& content) {
        file && (file.read(block.data(), std::ssize(block)).gcount() > 0 || is_first);
        is_first = false) {
     const std::string_view bytes(block.data(), static_cast<size_t>(file.gcount()));
-    if (is_first && is_secret_file(path, bytes)) return {};
+    if (is_first && (is_secret_file(path, bytes) || is_declared_secret_file(path))) return {};
     if (is_first) facts.is_program = bytes.starts_with("\177ELF");
     hash = quick_hash(bytes, hash);
   }

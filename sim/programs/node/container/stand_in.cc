@@ -9,6 +9,7 @@
 
 #include "sim/child/host/host_view.h"
 #include "sim/core/guard.h"
+#include "sim/core/join.h"
 #include "sim/programs/node/machine.h"
 #include "sim/programs/node/node_setup.h"
 
@@ -25,17 +26,35 @@ bool lacks_program(int status) {
 }
 
 // Empty if the failure is the application's own.
-std::string difference_from_image(const Machine& machine, int status) {
+std::string difference_from_image(const Machine& machine, const ContainerPlan& container,
+                                  int status) {
   const RolePlan& role = machine.plan();
-  if (!role.container || role.image || machine.shared().has_had_fault) return "";
-  if (role.container->is_stand_in)
+  if (container.is_stand_in && !role.image)
     return fmt::format("It is only a stand-in for {}", role.stands_in_for);
   const std::string start = fmt::format("A program of this host replaces {}", role.stands_in_for);
-  const std::string& ignored = role.container->ignored_build_steps;
+  const std::string& ignored = container.ignored_build_steps;
   const bool has_worked = time_left_for_setup(machine) == kForever &&
                           machine.shared().counts->nodes[machine.env().self()].has_sent_data;
   if (!ignored.empty() && !has_worked) return fmt::format("{}, without {}", start, ignored);
-  return lacks_program(status) ? start + ", which may have programs that this host lacks" : "";
+  if (!role.not_simulated.empty() && !has_worked && machine.rules().explains_exits)
+    return "Seedbed does not simulate " + join_with(role.not_simulated, ", ");
+  return lacks_program(status) && !role.image
+             ? start + ", which may have programs that this host lacks"
+             : "";
+}
+
+// Empty unless a service that was still starting has refused the node's latest connection to it.
+std::string early_start_of(const Machine& machine) {
+  SharedRun& run = machine.shared();
+  for (const auto& [peer, time] : run.counts->nodes[machine.env().self()].refused_by) {
+    const run::Role* const other = role_of(*machine.setup().scenario, peer);
+    if (other == nullptr || run.nodes[peer].first_healthy <= time) continue;
+    return fmt::format(
+        "{0} was refused by {1} before {1} was ready. To wait for the healthcheck of {1}, give "
+        "{0} `depends_on: {{{1}: {{condition: service_healthy}}}}`",
+        machine.role().name(), other->name());
+  }
+  return "";
 }
 
 }  // namespace
@@ -55,12 +74,22 @@ std::vector<std::string> variables_kept_from(const RolePlan& role) {
 }
 
 Breakdown blame_stand_in(const Machine& machine, Breakdown failure, int status) {
-  if (failure.kind != Breakdown::Kind::kFailed) return failure;
-  const std::string difference = difference_from_image(machine, status);
-  if (difference.empty()) return failure;
-  failure.kind = Breakdown::Kind::kNotTested;
-  failure.cause = Cause::kStandIn;
-  failure.what += fmt::format(". {}, so this may be no fault of the application", difference);
+  const RolePlan& role = machine.plan();
+  if (failure.kind != Breakdown::Kind::kFailed || !role.container || machine.shared().has_had_fault)
+    return failure;
+  const bool explains = machine.rules().explains_exits;
+  if (const std::string race = early_start_of(machine);
+      explains && status != 0 && !lacks_program(status) && !race.empty()) {
+    failure.what += ". " + race;
+    return failure;
+  }
+  if (const std::string difference = difference_from_image(machine, *role.container, status);
+      !difference.empty()) {
+    failure.kind = Breakdown::Kind::kNotTested;
+    failure.cause = Cause::kStandIn;
+    failure.what += fmt::format(". {}, so this may be no fault of the application", difference);
+  }
+  if (explains && role.container->could_use_image) failure.what += kAdviceOfImages;
   return failure;
 }
 

@@ -12,6 +12,8 @@ namespace seedbed::programs {
 
 class Machine;
 
+inline constexpr const char* kAdviceOfImages = ". To run the service in its image, add --images";
+
 inline bool is_stand_in(const RolePlan& role) {
   return role.container && role.container->is_stand_in;
 }

@@ -14,8 +14,19 @@
 
 namespace seedbed::compose_file {
 
+// True if `word` occurs in `text` at a place where no letter or digit continues it.
+bool has_word(std::string_view text, std::string_view word);
+
 class SecretReplacements {
  public:
+  // The lists of `x-seedbed.secrets`.
+  struct Choices {
+    std::vector<std::string> kept;
+    std::vector<std::string> added;
+    std::vector<std::string> declared_public;
+    bool keeps_all = false;
+  };
+
   // `stored` are the values that were made up for an earlier run.
   explicit SecretReplacements(Variables stored = {}) : stored_(std::move(stored)) {}
 
@@ -27,11 +38,13 @@ class SecretReplacements {
   void add_stored(Variables& variables);
   bool has_stored() const { return !stored_.empty(); }
   void note_use(const std::string& name) { used_.insert(name); }
+  // `secrets:` takes a value from this variable.
+  void note_declaration(const std::string& name) { added_.insert(name); }
+  const std::string& compose_texts() const { return compose_texts_; }
   void note_compose_text(std::string_view text) { compose_texts_.append(text) += '\n'; }
 
-  // Ends the first reading, with the lists of `x-seedbed.secrets`. Returns false if the project
-  // uses no secret, and so needs no second one.
-  bool choose(const std::vector<std::string>& kept, const std::vector<std::string>& added);
+  // Ends the first reading. Returns false if the project uses no secret.
+  bool choose(const Choices& choices);
 
   // The variables that the project uses and whose secrets were made up, with their new values.
   Variables made_up() const;
@@ -45,6 +58,7 @@ class SecretReplacements {
   std::set<std::string> used_;
   std::string compose_texts_;
   std::set<std::string> added_;
+  std::set<std::string> public_;
   std::set<std::string> kept_secrets_;
   std::map<std::string, std::string> substitutes_;  // by secret
   Variables made_up_;

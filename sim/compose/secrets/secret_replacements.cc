@@ -1,4 +1,4 @@
-#include "sim/compose/secret_replacements.h"
+#include "sim/compose/secrets/secret_replacements.h"
 
 #include <algorithm>
 #include <cctype>
@@ -7,24 +7,17 @@
 #include "sim/child/secrets/secrets.h"
 
 namespace seedbed::compose_file {
-namespace {
 
-// The places of `word` in `text` at which no letter or digit continues it.
-std::vector<size_t> places_of_word(std::string_view text, std::string_view word) {
+bool has_word(std::string_view text, std::string_view word) {
   const auto continues = [&](size_t at) {
     return at < text.size() &&
            (std::isalnum(static_cast<unsigned char>(text[at])) != 0 || text[at] == '_');
   };
-  std::vector<size_t> places;
-  for (size_t at = 0; (at = text.find(word, at)) != std::string_view::npos;) {
-    const bool is_whole = !continues(at - 1) && !continues(at + word.size());
-    if (is_whole) places.push_back(at);
-    at += is_whole ? word.size() : 1;
+  for (size_t at = 0; (at = text.find(word, at)) != std::string_view::npos; ++at) {
+    if (!continues(at - 1) && !continues(at + word.size())) return true;
   }
-  return places;
+  return false;
 }
-
-}  // namespace
 
 std::string SecretReplacements::take(const std::string& name, std::string value) {
   if (!is_second_reading_) {
@@ -39,23 +32,24 @@ std::string SecretReplacements::take(const std::string& name, std::string value)
 
 std::vector<std::string> SecretReplacements::secrets_of(const std::string& name,
                                                         const std::string& value) const {
-  if (!added_.contains(name)) return secret_parts(name, value);
+  if (!added_.contains(name))
+    return public_.contains(name) ? std::vector<std::string>() : secret_parts(name, value);
   return value.empty() ? std::vector<std::string>() : std::vector{value};
 }
 
-bool SecretReplacements::choose(const std::vector<std::string>& kept,
-                                const std::vector<std::string>& added) {
+bool SecretReplacements::choose(const Choices& choices) {
   is_second_reading_ = true;
-  added_.insert(added.begin(), added.end());
+  added_.insert(choices.added.begin(), choices.added.end());
+  public_.insert(choices.declared_public.begin(), choices.declared_public.end());
   for (const auto& [name, value] : found_) {
-    if (std::ranges::count(kept, name) == 0) continue;
+    if (!choices.keeps_all && std::ranges::count(choices.kept, name) == 0) continue;
     for (const std::string& secret : secrets_of(name, value))
       kept_secrets_.insert({secret, percent_decoded(secret)});
   }
   for (const auto& [name, value] : found_) {
     for (const std::string& secret : secrets_of(name, value)) {
       // What the Compose file itself has is no secret, and must go on matching.
-      if (!places_of_word(compose_texts_, secret).empty()) {
+      if (has_word(compose_texts_, secret)) {
         kept_secrets_.erase(secret);
         continue;
       }
@@ -117,7 +111,8 @@ void SecretReplacements::add_stored(Variables& variables) {
 Variables SecretReplacements::made_up() const {
   Variables all = made_up_;
   for (const std::string& name : taken_from_stored_) {
-    if (used_.contains(name)) all.try_emplace(name, stored_.at(name));
+    if (used_.contains(name) && stored_.at(name) != reference_to_secret(name))
+      all.try_emplace(name, stored_.at(name));
   }
   return all;
 }
