@@ -133,6 +133,11 @@ std::string complaint_about_service(const wire::Service& service, const Setup& s
     if (mount.source().empty() || !mount.target().starts_with('/'))
       return "a shared_mount needs a source, and an absolute path as its target";
   }
+  for (const wire::ResourceLimit& limit : service.container().ulimit()) {
+    if (limit.resource() >= RLIM_NLIMITS ||
+        static_cast<rlim_t>(limit.soft()) > static_cast<rlim_t>(limit.hard()))
+      return "a ulimit needs a resource of Linux, and a soft limit of at most the hard one";
+  }
   for (const std::string& path : service.host_socket()) {
     if (!path.starts_with('/')) return "a host_socket is an absolute path";
   }

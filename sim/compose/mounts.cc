@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <charconv>
 #include <map>
 #include <utility>
 
@@ -35,6 +36,16 @@ std::string number_in(const Tree& value) {
   if (text.empty() || text.find_first_not_of("0123456789") != std::string::npos)
     value.refuse(fmt::format("'{}' is no number", value.text()));
   return text;
+}
+
+// Of a size such as "4096", "64m" or "2gb". Nothing for any other form.
+std::optional<uint64_t> bytes_in(const std::string& text) {
+  uint32_t count = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), count);
+  const std::string unit = ascii_lower(end);
+  const size_t power = unit.empty() ? 0 : std::string_view("bkmg").find(unit.front());
+  if (error != std::errc() || power == std::string_view::npos) return std::nullopt;
+  return uint64_t{count} << (10 * power);
 }
 
 Tree& add_fields_of(RoleDraft& role, const Mount& mount, const std::string& type) {
@@ -110,9 +121,12 @@ void add_mount(RoleDraft& role, const Mount& mount, Warnings& warnings) {
   } else if (mount.type == "volume") {
     add_volume(role, mount);
   } else if (mount.type == "tmpfs") {
-    add_fields_of(role, mount, mount.type);
-    if (!mount.options["size"].is_null())
-      warn_of_difference(mount.place, "the size of a tmpfs", warnings);
+    Tree& fields = add_fields_of(role, mount, mount.type);
+    if (const std::optional<uint64_t> size = bytes_in(mount.options["size"].text())) {
+      fields.set("size", std::to_string(*size));
+    } else if (!mount.options["size"].is_null()) {
+      warn_of_difference(mount.place, "this size of a tmpfs", warnings);
+    }
   } else if (mount.type == "text") {
     add_fields_of(role, mount, mount.type).set("content", mount.content);
   } else {
@@ -136,6 +150,23 @@ Mount tmpfs_in(const Tree& item) {
       mount.options.set(option[0], (option[0] == "mode" ? "0" : "") + option[1]);
   }
   return mount;
+}
+
+// Returns true if `service` has got further mounts.
+bool inherit_volumes(Service& service, std::vector<Service>& all) {
+  const size_t before = service.mounts.size();
+  for (const std::string& item : service.keys["volumes_from"].texts()) {
+    const auto other = std::ranges::find(all, item.substr(0, item.find(':')), &Service::name);
+    if (other == all.end() || &*other == &service) continue;
+    for (Mount& mount : other->mounts) {
+      if (mount.key != "volumes" || mount.type == "tmpfs" || service.mounts.size() > kMaxMounts ||
+          std::ranges::count(service.mounts, mount.target, &Mount::target) > 0)
+        continue;
+      if (mount.source.empty()) mount.source = other->name + ":" + mount.target;
+      service.mounts.emplace_back(mount).is_read_only |= item.ends_with(":ro");
+    }
+  }
+  return service.mounts.size() > before;
 }
 
 struct SourceUse {
@@ -203,6 +234,9 @@ Tree& add_copy(RoleDraft& role, const fs::path& source, const std::string& targe
 }
 
 void mark_shared_volumes(std::vector<Service>& services) {
+  for (bool has_grown = true; std::exchange(has_grown, false);) {
+    for (Service& service : services) has_grown |= inherit_volumes(service, services);
+  }
   std::map<std::string, int64_t> uses;
   for (const Service& service : services) {
     for (const Mount& mount : service.mounts) {
@@ -217,6 +251,8 @@ void mark_shared_volumes(std::vector<Service>& services) {
 void add_mounts(RoleDraft& role, Warnings& warnings) {
   std::vector<Mount> mounts = role.service.mounts;
   for (const Tree& item : role.service.keys["tmpfs"].as_list()) mounts.push_back(tmpfs_in(item));
+  if (const Tree& size = role.service.keys["shm_size"]; !size.is_null())
+    mounts.insert(mounts.begin(), tmpfs_in({"/dev/shm:size=" + size.text(), size.place}));
   if (mounts.size() > kMaxMounts)
     role.service.keys.refuse(fmt::format("a service may have at most {} mounts", kMaxMounts));
   std::ranges::stable_sort(mounts, {}, &Mount::target);

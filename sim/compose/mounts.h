@@ -19,7 +19,7 @@ std::optional<std::filesystem::path> bound_path(const Service& service,
 // Adds to the role's `host_build`, and returns the fields of the copy.
 Tree& add_copy(RoleDraft& role, const std::filesystem::path& source, const std::string& target);
 
-// Sets `is_shared` for the named volumes that the nodes mount more than once.
+// Follows `volumes_from`, and sets `is_shared` for the volumes that the nodes mount more than once.
 void mark_shared_volumes(std::vector<Service>& services);
 
 // Adds the role's `mount`, `data_path` and `read_only`. Throws ConfigError.

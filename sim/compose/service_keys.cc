@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "sim/run/scenario.pb.h"
 
 namespace seedbed::compose_file {
@@ -10,7 +12,7 @@ namespace {
 constexpr std::string_view kHonouredKeys =
     "build command configs container_name depends_on deploy entrypoint env_file environment "
     "extends extra_hosts group_add healthcheck hostname image init links networks profiles "
-    "read_only restart scale secrets "
+    "read_only restart scale secrets shm_size ulimits volumes_from "
     "stop_grace_period stop_signal tmpfs user volumes working_dir";
 constexpr std::string_view kIgnoredKeys =
     "annotations attach develop expose label_file labels logging platform ports pull_policy "
@@ -20,12 +22,11 @@ constexpr std::string_view kKeysWithWarning =
     "cpu_rt_period cpu_rt_runtime cpu_shares cpus cpuset credential_spec device_cgroup_rules "
     "devices dns dns_opt dns_search domainname external_links gpus "
     "isolation mac_address mem_limit mem_reservation mem_swappiness memswap_limit oom_kill_disable "
-    "oom_score_adj pids_limit pre_stop privileged runtime security_opt shm_size "
-    "stdin_open storage_opt sysctls tty ulimits use_api_socket "
+    "oom_score_adj pids_limit pre_stop privileged runtime security_opt "
+    "stdin_open storage_opt sysctls tty use_api_socket "
     "userns_mode uts";
 // Without one of these, the services would do other work, or not find each other.
-constexpr std::string_view kRefusedKeys =
-    "models network_mode post_start pre_start provider volumes_from";
+constexpr std::string_view kRefusedKeys = "models network_mode post_start pre_start provider";
 // These are refused only if they join two services.
 constexpr std::string_view kNamespaceKeys = "ipc pid";
 
@@ -111,11 +112,22 @@ void require_service_keys(const Tree& service) {
 void check_service_keys(const Tree& service, Warnings& warnings) {
   for (const Tree& entry : service.entries()) {
     if (entry.is_null() || (entry.key == "network_mode" && entry.text() == "bridge")) continue;
+    if (entry.key == "security_opt" && std::ranges::all_of(entry.texts(), forbids_new_privileges))
+      continue;
+    if (entry.key == "network_mode" && entry.text() == "none") {
+      warn_of_difference(entry.place, "keeping the service off the network", warnings);
+      continue;
+    }
     const bool is_namespace = is_among(entry.key, kNamespaceKeys);
     if (is_among(entry.key, kRefusedKeys) || (is_namespace && entry.text().starts_with("service:")))
       refuse_key(entry, entry.key);
     if (is_namespace || is_among(entry.key, kKeysWithWarning))
       warn_of_difference(entry.place, entry.key, warnings);
+  }
+  for (const Tree& source : service["volumes_from"].as_list()) {
+    if (source.text().starts_with("container:"))
+      refuse_key(service["volumes_from"], "volumes_from");
+    warn_of_difference(source.place, "sharing the VOLUMEs of an image", warnings);
   }
   check_deploy_keys(service["deploy"], warnings);
   for (const Tree& network : service["networks"].entries()) {
@@ -138,6 +150,10 @@ void check_service_keys(const Tree& service, Warnings& warnings) {
 void warn_of_difference(const Place& place, std::string_view what, Warnings& warnings) {
   warnings.push_back(
       {fmt::format("{}: {} is not simulated", place.text(), what), std::string(what)});
+}
+
+bool forbids_new_privileges(std::string_view option) {
+  return is_among(option, "no-new-privileges no-new-privileges:true no-new-privileges=true");
 }
 
 }  // namespace seedbed::compose_file

@@ -18,4 +18,7 @@ void warn_of_difference(const Place& place, std::string_view what, Warnings& war
 // Throws if `x-seedbed` is misspelt, or stands where nothing reads it.
 void check_extension_keys(const Tree& project);
 
+// `option` is an item of `security_opt`.
+bool forbids_new_privileges(std::string_view option);
+
 }  // namespace seedbed::compose_file

@@ -206,6 +206,10 @@ class FileTree {
   void forget_below(const std::string& directory);
   // Drops the entries of the mount at `target`, but not those of mounts below it.
   void empty_mount(const std::string& target);
+  // The sum of the sizes of the private files below `target`, in whole pages.
+  uint64_t bytes_in_tmpfs(const std::string& target) const;
+  // `file` is to grow by so many bytes. Fails with ENOSPC if its tmpfs has no room for that.
+  void take_room(const Location& file, uint64_t bytes);
   void forget(const std::string& path) { entries_.erase(path); }
   // Creates the host's file of an inode that has none yet.
   void provide_content(Inode& inode);
@@ -250,6 +254,8 @@ class FileTree {
   DiskFolders disk_folders_;
   std::shared_ptr<FileTree> common_disk_;
   bool is_common_disk_ = false;
+  std::map<std::string, uint64_t>
+      tmpfs_bounds_;  // upper ones of bytes_in_tmpfs(), which takes long
 };
 
 // True if `path` is `folder` or lies below it.

@@ -11,6 +11,7 @@
 // the guard's ChildDoor. The supervisor is no sandbox. See docs/reference/programs.md.
 #pragma once
 
+#include <sys/resource.h>
 #include <sys/types.h>
 
 #include <cstdint>
@@ -74,6 +75,9 @@ struct GuestOptions {
   // The same for all incarnations of the machine; may be null.
   std::shared_ptr<RestartTemplate> restart_template = nullptr;
   ProcessOne process_one = ProcessOne::kPlaceholder;
+  // Of commands: their limits by resource, where those are not the usual ones, and prctl(2)'s flag.
+  std::map<int, rlimit> resource_limits = {};
+  bool has_no_new_privileges = false;
 };
 
 // The constructor and run() throw ChildFailure if the program dies or exceeds a limit.

@@ -176,6 +176,9 @@ Process& add_first_process(Kernel& kernel, const std::shared_ptr<Command>& comma
                                         .directory = directory,
                                         .command = command,
                                         .started = kernel.now()}));
+  for (const auto& [resource, limit] : kernel.options.resource_limits)
+    process.limits[resource] = limit;
+  process.has_no_new_privileges = kernel.options.has_no_new_privileges;
   const auto open_stream = [&](int number, Stream::Channels channels) {
     const auto stream = std::make_shared<Stream>(std::move(channels));
     stream->id.number = ++kernel.anonymous_files_made;

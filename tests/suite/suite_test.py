@@ -79,6 +79,7 @@ class Case(unittest.TestCase):
         for tool in "lint", "site", "blind_spots", "instructions", "release", "known_bugs":
             self.script(f"tools/dev/{tool}", f"exec ./test {tool}")
         self.script("tools/dev/other_worlds", "")
+        self.script("tools/dev/compare_engine", "")
         self.script("tools/dev/newest", 'cd "${0%/tools/*}" && mkdir -p build/newest && '
                                         "cp -rT fake_build build/newest/build && ./test newest")
         self.script("../bin/aarch64-linux-gnu-g++", "exec ./test aarch64")

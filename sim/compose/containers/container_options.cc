@@ -1,6 +1,7 @@
 #include "sim/compose/containers/container_options.h"
 
 #include <algorithm>
+#include <array>
 #include <string>
 
 #include "sim/compose/service_keys.h"
@@ -32,6 +33,21 @@ void add_extra_hosts(const Tree& hosts, Tree& fields, Warnings& warnings) {
         fields.entry("extra_host").append({address + "\t" + item.substr(0, sign), host.place});
       }
     }
+  }
+}
+
+void add_ulimits(const Tree& limits, Tree& fields) {
+  // In the order of their numbers in Linux.
+  constexpr std::array<std::string_view, 16> kResources{
+      "cpu",     "fsize", "data",  "stack",      "core",     "rss",  "nproc",  "nofile",
+      "memlock", "as",    "locks", "sigpending", "msgqueue", "nice", "rtprio", "rttime"};
+  for (const Tree& limit : limits.entries()) {
+    const auto* const resource = std::ranges::find(kResources, limit.key);
+    if (resource == kResources.end()) limit.refuse("there is no such ulimit");
+    Tree& own = fields.entry("ulimit").append({Tree::Kind::kMapping, limit.place});
+    own.set("resource", std::to_string(resource - kResources.begin()));
+    for (const char* const key : {"soft", "hard"})
+      own.set(key, (limit.is_mapping() ? limit[key] : limit).text());
   }
 }
 
@@ -67,6 +83,9 @@ Tree container_options(const RoleDraft& role, const Project* project, Warnings& 
   if (!role.ignored_build_steps.empty())
     fields.set("ignored_build_steps", role.ignored_build_steps);
   if (service.keys["init"].boolean(false)) fields.set("init", "true");
+  if (std::ranges::any_of(service.keys["security_opt"].texts(), forbids_new_privileges))
+    fields.set("no_new_privileges", "true");
+  add_ulimits(service.keys["ulimits"], fields);
   add_extra_hosts(service.keys["extra_hosts"], fields, warnings);
   if (service.has_optional_health)
     fields.set("optional_health_ms", std::to_string(time_until_unhealthy_ms(service)));

@@ -179,6 +179,7 @@ Outcome sys_fallocate(const Call& call) {
   const uint64_t end = call[2] + call[3];
   if (end > kMaxFileBytes) return -EFBIG;
   if ((mode & FALLOC_FL_KEEP_SIZE) == 0 && end > file->size()) require_file_size(call, end);
+  if (mode != kPunch) require_room_in_tmpfs(call, *file, end);
   return file->handle().allocate(call, mode, {call[2], call[3]},
                                  noting_modification(call, *file->location()));
 }

@@ -142,14 +142,21 @@ Outcome sys_readlinkat(const Call& call) {
   return std::ssize(target);
 }
 
-Outcome describe_file_system(const Call& call, const Location& file) {
-  constexpr int kFlagsAreValid = 0x20;  // otherwise statvfs(3) reads /proc/mounts
-  const FileSystemStatus status = file_system_over(call, file).status(call);
-  struct statfs system {};
+FileSystemStatus status_of_mount(const Call& call, const Location& file) {
   const RootFiles* const root = call.files().root_files();
   const auto* const mount = root == nullptr ? nullptr : root->mount_around(file.path);
-  const bool is_tmpfs = mount != nullptr && mount->second.kind == Mount::Kind::kTmpfs;
-  system.f_type = is_tmpfs ? TMPFS_MAGIC : status.type;
+  if (mount == nullptr || mount->second.kind != Mount::Kind::kTmpfs)
+    return file_system_over(call, file).status(call);
+  const uint64_t total = mount->second.capacity_bytes;
+  if (total == 0) return {.type = TMPFS_MAGIC};
+  return {TMPFS_MAGIC, total, total - std::min(total, call.files().bytes_in_tmpfs(mount->first))};
+}
+
+Outcome describe_file_system(const Call& call, const Location& file) {
+  constexpr int kFlagsAreValid = 0x20;  // otherwise statvfs(3) reads /proc/mounts
+  const FileSystemStatus status = status_of_mount(call, file);
+  struct statfs system {};
+  system.f_type = status.type;
   system.f_bsize = system.f_frsize = kPageBytes;
   system.f_blocks = status.total_bytes / kPageBytes;
   system.f_bfree = system.f_bavail = status.free_bytes / kPageBytes;

@@ -1,7 +1,10 @@
 // The members of FileTree that deal with mounts, and with the folders on the disk.
+#include <sys/stat.h>
+
 #include <algorithm>
 #include <utility>
 
+#include "sim/guest/call.h"
 #include "sim/guest/file_tree.h"
 #include "sim/guest/root/root_files.h"
 
@@ -39,6 +42,28 @@ void FileTree::empty_mount(const std::string& target) {
            own_root_->mount_around(entry.first)->first == target;
   });
   copies_.erase(target);
+}
+
+uint64_t FileTree::bytes_in_tmpfs(const std::string& target) const {
+  const std::string prefix = path_in(target, "");
+  uint64_t pages = 0;
+  for (auto entry = entries_.lower_bound(prefix);
+       entry != entries_.end() && entry->first.starts_with(prefix); ++entry) {
+    struct stat status {};
+    if (entry->second != nullptr && entry->second->cached == nullptr &&
+        stat(entry->second->content.c_str(), &status) == 0)
+      pages += (static_cast<uint64_t>(status.st_size) + kPageBytes - 1) / kPageBytes;
+  }
+  return pages * kPageBytes;
+}
+
+void FileTree::take_room(const Location& file, uint64_t bytes) {
+  const auto* const mount = own_root_ == nullptr ? nullptr : own_root_->mount_around(file.path);
+  if (mount == nullptr || mount->second.capacity_bytes == 0) return;
+  uint64_t& used = tmpfs_bounds_[mount->first];
+  if (used + bytes > mount->second.capacity_bytes) used = bytes_in_tmpfs(mount->first);
+  if (used + bytes > mount->second.capacity_bytes) throw CallError{ENOSPC};
+  used += bytes;
 }
 
 void FileTree::set_disk_folders(DiskFolders folders, std::shared_ptr<FileTree> disk) {

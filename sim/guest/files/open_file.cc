@@ -121,6 +121,7 @@ Outcome write_to_file(const Call& call, const std::shared_ptr<OpenFile>& file, s
   if (S_ISREG(file->type()) && !file->location()->is_virtual) {
     require_file_size(call, offset + 1);
     bytes.resize(std::min(bytes.size(), max_file_size(call) - offset));
+    require_room_in_tmpfs(call, *file, offset + bytes.size());
   }
   call.log_output(*file, bytes, offset);
   return file->handle().write(call,
@@ -144,6 +145,16 @@ void note_modification(const Call& call, const Location& file) {
     if (!call.process.credentials.is_root()) inode->mode = without_set_id(inode->mode);
   }
   notify_both(call.files(), file, IN_MODIFY);
+}
+
+void require_room_in_tmpfs(const Call& call, const OpenFile& file, uint64_t end) {
+  if (call.files().root_files() == nullptr || &file_system_of(*file.location()) != &private_files())
+    return;
+  const auto in_pages = [](uint64_t bytes) {
+    return (bytes + kPageBytes - 1) / kPageBytes * kPageBytes;
+  };
+  const uint64_t held = in_pages(file.size());
+  if (end > held) call.files().take_room(*file.location(), in_pages(end) - held);
 }
 
 }  // namespace seedbed::guest

@@ -99,6 +99,8 @@ Outcome write_to_file(const Call& call, const std::shared_ptr<OpenFile>& file, s
                       Start start, int write_flags, const FinishWrite& finish = std::identity());
 // Fails with EFBIG, and perhaps SIGXFSZ, unless the caller may make a file this large.
 void require_file_size(const Call& call, uint64_t size);
+// Fails with ENOSPC if `file` lies in a tmpfs that has no room for its bytes up to `end`.
+void require_room_in_tmpfs(const Call& call, const OpenFile& file, uint64_t end);
 // The content of `file` has changed: updates its times, and tells its watches.
 void note_modification(const Call& call, const Location& file);
 

@@ -63,6 +63,7 @@ struct Mount {
   std::string source = {};  // a canonical path of the host
   bool is_read_only = false;
   PackedFile made_up = {.user = std::nullopt, .group = std::nullopt};  // a target that is new
+  uint64_t capacity_bytes = 0;                                         // of a tmpfs; 0: no limit
 };
 
 class RootFiles {

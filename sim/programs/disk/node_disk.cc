@@ -68,6 +68,19 @@ std::set<std::string> folders_of_container(const guest::RootFiles& root) {
   return root.disk_folders;
 }
 
+// If `folder` is mounted within another folder of the disk, that one gets an empty folder for it,
+// which the other nodes see.
+void add_mount_point(const guest::GuestOptions& node, const std::string& folder) {
+  const std::string parent = guest::directory_of(folder);
+  const std::string outer = node.files->path_on_disk(parent);
+  if (outer.empty()) return;
+  node.data->attach(*node.files, {parent});
+  const std::string place = outer + folder.substr(parent.size());
+  if (!node.files->common_disk()->own_file_at(place).exists() &&
+      !node.data->storage().adopted_paths().contains(place))
+    node.data->add_initial_file(place, guest::CachedFile{.mode = S_IFDIR | 0755});
+}
+
 // Copies what the image has below `folder` to `place` on the disk. Returns false if that is nothing.
 bool copy_built_files(const guest::GuestOptions& node, const std::string& folder,
                       const std::string& place) {
@@ -78,7 +91,10 @@ bool copy_built_files(const guest::GuestOptions& node, const std::string& folder
     guest::Location file = root.find_built(guest::path_in(folder, name));
     if (!file.exists()) file = root.find(file.path);  // a folder that only leads to a copy
     guest::note_use_of_content(file, node.log.get());
-    node.data->add_initial_file(guest::path_in(place, name), file);
+    if (!node.files->common_disk()
+             ->own_file_at(guest::path_in(place, name))
+             .exists())  // a mount point
+      node.data->add_initial_file(guest::path_in(place, name), file);
     if (S_ISDIR(file.mode)) copy_built_files(node, file.path, guest::path_in(place, name));
   }
   return !listing.empty();
@@ -186,6 +202,7 @@ void NodeDisk::fill_new_folders(const guest::GuestOptions& options) {
     }
     if (copy_built_files(options, folder, place)) mounted_->new_volumes.erase(place);
   }
+  for (const auto& [folder, place] : files.disk_folders()) add_mount_point(options, folder);
 }
 
 void NodeDisk::flush() {

@@ -244,7 +244,7 @@ guest::GuestOptions Machine::options_of_guest() {
   return options;
 }
 
-// Sets the files, the user and process 1.
+// Sets the files, the user, the limits and process 1.
 void Machine::add_container(guest::GuestOptions& options) {
   if (plan_.image) image_.emplace(*plan_.image).install(*this, options);
   if (const auto& user = plan_.user)
@@ -258,7 +258,10 @@ void Machine::add_container(guest::GuestOptions& options) {
     if (auto root = lay_out_files(*this, nullptr, options))
       options.files->set_root(std::move(root));
   }
-  if (plan_.container && !plan_.container->is_stand_in && rules().has_process_one)
+  if (!plan_.container) return;
+  options.resource_limits = plan_.container->resource_limits;
+  options.has_no_new_privileges = plan_.container->has_no_new_privileges;
+  if (!plan_.container->is_stand_in && rules().has_process_one)
     options.process_one = plan_.container->has_init ? guest::ProcessOne::kDockerInit
                                                     : guest::ProcessOne::kMainProcess;
 }

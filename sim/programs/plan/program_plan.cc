@@ -47,7 +47,8 @@ FilesPlan files_of_service(const Service& service) {
                                     .group = if_set(mount.has_gid(), mount.gid()),
                                     .is_read_only = mount.read_only(),
                                     .begins_empty = mount.no_copy(),
-                                    .is_secret = mount.secret()};
+                                    .is_secret = mount.secret(),
+                                    .size = mount.size()};
   }
   for (const auto& copy : build.copy()) {
     files.copies.push_back(
@@ -80,7 +81,11 @@ ContainerPlan plan_of_container(const servers::wire::Container& container) {
                      .ignored_build_steps = container.ignored_build_steps(),
                      .could_use_image = container.could_use_image(),
                      .has_init = container.init(),
-                     .extra_hosts = {container.extra_host().begin(), container.extra_host().end()}};
+                     .extra_hosts = {container.extra_host().begin(), container.extra_host().end()},
+                     .has_no_new_privileges = container.no_new_privileges()};
+  for (const auto& limit : container.ulimit())
+    plan.resource_limits[static_cast<int>(limit.resource())] = {static_cast<rlim_t>(limit.soft()),
+                                                                static_cast<rlim_t>(limit.hard())};
   if (container.has_optional_health_ms())
     plan.time_for_optional_health = container.optional_health_ms() * 1ms;
   if (container.has_health_timeout_ms()) plan.health_timeout = container.health_timeout_ms() * 1ms;

@@ -9,6 +9,8 @@
 // only the plan.
 #pragma once
 
+#include <sys/resource.h>
+
 #include <chrono>
 #include <csignal>
 #include <cstdint>
@@ -51,6 +53,7 @@ struct MountPlan {
   bool is_read_only = false;
   bool begins_empty = false;
   bool is_secret = false;
+  uint64_t size = 0;
 };
 
 // The fields are those of the message Copy.
@@ -89,6 +92,8 @@ struct ContainerPlan {
   bool has_init = false;
   std::vector<std::string> extra_hosts;
   std::optional<std::chrono::nanoseconds> time_for_optional_health;
+  std::map<int, rlimit> resource_limits;
+  bool has_no_new_privileges = false;
 };
 
 struct RolePlan {

@@ -12,5 +12,5 @@ seedbed_python_suites(Portable bundles_test.py
   FULL BundlesOfServers.test_servers_with)
 seedbed_python_suites(Portable secrets_test.py
   QUICK Secrets.test_exec_keeps
-  SLOW Secrets PublishedFiles
+  SLOW Secrets Origins PublishedFiles
   FULL PublishedFiles.test_bundles_are)

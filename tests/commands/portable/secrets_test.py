@@ -120,6 +120,75 @@ class Secrets(SecretCase):
                          (3, ["DEPLOY_TOKEN"]))
 
 
+class Origins(Case):
+    def setUp(self):
+        super().setUp()
+        self.server.write(".env", "DBPASS=Planted1a\nLICENCE=Planted2b\nPORT=8000\n")
+        self.server.write("other.env", "DBPASS=Planted3c\n")
+        self.server.write("password.txt", "Planted4d\n")
+        self.server.variables["HOOK"] = "https://hooks.test/Planted5e?a&b"
+        self.server.write("app.sh", 'sleep 0.2; echo "$DBPASS $1"; cat /run/secrets/*; exit 3')
+        self.server.write("compose.yaml", """
+            services:
+              app:
+                command: sh app.sh "${HOOK}"
+                environment: [DBPASS, PORT]
+                secrets: [password, licence]
+              other:
+                command: sh -c 'case $$DBPASS in *c) ;; *) exit 9;; esac'
+                env_file: other.env
+            secrets: {password: {file: password.txt}, licence: {environment: LICENCE}}
+            x-seedbed: {faults: {dose: []}}
+            """)
+
+    def stored_values(self):
+        ran = self.server.seedbed(FOUND, "run", "compose.yaml", "--record", "a.repro")
+        self.assertIn("status 3", ran.text)
+        return set(re.findall(r"Planted..", ran.text + self.server.read("a.repro")))
+
+    def test_only_tracked_or_public_values_are_stored_and_never_a_declared_secret(self):
+        self.assertEqual(self.stored_values(), set())
+        self.assertIn("PORT=8000", self.server.read("a.repro"))
+        self.server.edit("compose.yaml", "{faults", "{secrets: {public: [HOOK]}, faults")
+        self.assertEqual(self.stored_values(), {"Planted5e"})
+        self.server.run(PASS, "sh", "-c", '"$0" init . && "$0" add -f .env', self.tool("git"))
+        self.assertEqual(self.stored_values(), {"Planted1a", "Planted5e"})
+
+    def test_a_replay_reads_the_values_again_or_names_them(self):
+        self.stored_values()
+        self.assertEqual(self.server.reproduction(FOUND, "a.repro")["outcome"], "same_run")
+        (held,) = self.server.json(PASS, "pack", "a.repro")["held_secrets"]
+        self.assertIn("password.txt", held)
+        (self.server.folder / "a.bundle").unlink()
+        del self.server.variables["HOOK"]
+        for words in ["replay", "a.repro"], ["regress", "."]:
+            self.assertIn("real value of HOOK,", self.server.seedbed(REFUSED, *words).text)
+
+    def test_a_value_that_must_be_stored_gets_a_warning(self):
+        self.server.edit("compose.yaml", "env_file: other.env", "hostname: $DBPASS")
+        self.assertIn("reproducers will hold the values of DBPASS",
+                      self.server.seedbed(PASS, "compose", "compose.yaml").text)
+
+    def test_a_program_that_fails_with_a_made_up_value_gets_the_real_one(self):
+        self.server.write(".env", "SORT_KEY=created_at")
+        self.server.write("app.sh", '[ "$SORT_KEY" = created_at ]')
+        self.server.write("compose.yaml", "services: {a: {command: sh app.sh, env_file: .env}}")
+        self.assertIn("fail with made-up values for SORT_KEY",
+                      self.server.seedbed(PASS, "run", "compose.yaml").text)
+
+    def test_names_and_shapes_catch_arguments_and_files_of_exec(self):
+        self.server.write(".env", "DB_PASSWORD=Planted1a\n")
+        self.server.write(".npmrc", "//registry.test/:_authToken=Planted2b\n")
+        hunt = [*EXEC, "--seeds", "1", "--record", "a.repro", "--", "sh", "-c"]
+        self.server.seedbed(FOUND, *hunt, "cat .env >&2; exit 1")
+        self.assertNotIn("Planted", self.server.read("a.repro"))
+        ran = self.server.seedbed(FOUND, *hunt, "! grep -q . .npmrc", "A_PASSWORD=Other3c", "plain",
+                                  "--password=Other4d", "pg://me:Other5e@db", "--token", "Other6f")
+        self.assertEqual(re.findall(r"argument (\d) of the command", ran.text), list("3568"))
+        (held,) = self.server.json(PASS, "pack", "a.repro")["held_secrets"]
+        self.assertIn(".npmrc (_authToken)", held)
+
+
 class PublishedFiles(SecretCase):
     def job(self, **variables):
         """Runs the job of CI, and returns what it has printed."""

@@ -323,7 +323,7 @@ class Dockerfiles(Application):
             WORKDIR /app
             COPY src/ .
             ENV ROUTE /api
-            ENV MODULES=/app/modules
+            ENV MODULES=/opt/modules
             ENTRYPOINT ["./entry.sh"]
             HEALTHCHECK --interval=1s CMD echo healthy
             FROM app AS later
@@ -338,7 +338,7 @@ class Dockerfiles(Application):
               other: {command: sleep 1000, depends_on: {app: {condition: service_healthy}}}
             """, NO_FAULTS)
         report = self.run_project(PASS)
-        self.assert_in_order("entry in src", "<one two|v7|compose|/api||>")
+        self.assert_in_order("entry in app", "<one two|v7|compose|/api||>")
         self.assertIn("the Dockerfile's RUN in line 8, ENV in line 15", report)
 
     def test_a_health_check_inherits_the_options_that_the_service_leaves_out(self):

@@ -171,7 +171,7 @@ class Reading(Case):
             volumes: {media: }
             """)
         scenario = self.seedbed(PASS, "compose", "compose.yaml")
-        self.assert_in_order(":5: extra_hosts is not", ":6: pid is not", ":7: mac_address is not",
+        self.assert_in_order(":6: pid is not", ":7: mac_address is not",
                              ":9: the host's socket /run/docker.sock is not",
                              ":10: sharing writes to /media among nodes is not")
         self.assertEqual(self.log.count("warning"), 5)
@@ -413,7 +413,7 @@ class Runs(Case):
             configs: {inline: {content: "written {here}\\n"}}
             """, NO_FAULTS)
         self.run_project(PASS)
-        self.assert_in_order("from the host", "a secret", "written {here}", "changed",
+        self.assert_in_order("from the host", "********", "written {here}", "changed",
                              "{name} 'é' as 1234")
         disk, bound, named, private = [part.split()[0] for part in self.log.split("device ")[1:5]]
         self.assertEqual((bound, named), (disk, disk))
@@ -435,7 +435,7 @@ class Runs(Case):
 
 
 class SharedMounts(Case):
-    def write_project(self, reader, mount="files:/in", writer_mount="files:/out"):
+    def write_project(self, reader, mount="./files:/in", writer_mount="./files:/out"):
         self.write("compose.yaml", f"""
             services:
               writer:
@@ -444,7 +444,6 @@ class SharedMounts(Case):
               reader:
                 command: sh -c 'sleep 0.3; {reader}'
                 volumes: ["{mount}"]
-            volumes: {{files: }}
             """, NO_FAULTS)
 
     def test_a_failure_is_inconclusive_if_a_node_uses_what_another_one_wrote(self):

@@ -58,6 +58,8 @@ class Case(unittest.TestCase):
         self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory())).resolve()
         self.folder.chmod(0o777)
         self.cache = self.folder / "cache/seedbed/images"
+        self.variables = {"PATH": str(self.folder / "tools"), "OF_HOST": "yes",
+                          "XDG_CACHE_HOME": str(self.folder / "cache")}
         # The user may be unable to reach the program by its path.
         self.program = self.enterContext(open(os.environ["SEEDBED"], "rb")).fileno()
 
@@ -70,6 +72,13 @@ class Case(unittest.TestCase):
     def write_image(self, *layers, **settings):
         self.write("image", archive(saved(layers, **settings)))
 
+    def write_tool(self, name, cases):
+        self.write(f"tools/{name}", f"""\
+            #!/bin/sh
+            echo {name} "$@" >>{self.folder}/calls
+            case $1 in {cases} esac
+            """)
+
     def write_scenario(self, role="", service="", rest="faults { end_ms: 500 }"):
         self.write("s.textproto", f"""
             protocol: "servers"
@@ -79,13 +88,16 @@ class Case(unittest.TestCase):
             {rest}
             """)
 
+    def spawn(self, *words):
+        return subprocess.Popen(["seedbed", *words], executable=f"/proc/self/fd/{self.program}",
+                                pass_fds=[self.program], cwd=self.folder, env=self.variables,
+                                text=True, errors="replace", stdin=subprocess.DEVNULL,
+                                stdout=subprocess.PIPE, stderr=subprocess.PIPE, **AS_USER)
+
     def start(self, *words):
-        variables = {"PATH": str(self.folder / "tools"), "OF_HOST": "yes",
-                     "XDG_CACHE_HOME": str(self.folder / "cache")}
-        return subprocess.run(["seedbed", *words], executable=f"/proc/self/fd/{self.program}",
-                              pass_fds=[self.program], cwd=self.folder, env=variables, text=True,
-                              errors="replace", capture_output=True, stdin=subprocess.DEVNULL,
-                              check=False, **AS_USER)
+        with self.spawn(*words) as process:
+            output, errors = process.communicate()
+        return subprocess.CompletedProcess(words, process.returncode, output, errors)
 
     def seedbed(self, code, *words):
         ran = self.start(*words)
@@ -344,7 +356,7 @@ class Refusals(Case):
         self.write_image(USERS, Cmd=["a"])
         for service, text in [('user: "bob"', 'has no user "bob"'),
                               ('mount { source: "gone" target: "/a" }', "gone to mount"),
-                              ('mount { source: "." target: "/data/a" }', "mounted at /data/a")]:
+                              ('mount { source: "." target: "/proc/a" }', "mounted at /proc/a")]:
             self.write_scenario(service=service)
             self.assert_refused(text)
 
@@ -462,13 +474,6 @@ class Compose(Case):
         self.assertEqual((self.folder / "calls").read_text().splitlines()[-1],
                          f"skopeo copy docker://own.invalid:5000/a{pinned} oci-archive:image.tar")
 
-    def write_tool(self, name, cases):
-        self.write(f"tools/{name}", f"""\
-            #!/bin/sh
-            echo {name} "$@" >>{self.folder}/calls
-            case $1 in {cases} esac
-            """)
-
     def test_a_named_image_is_fetched_once_by_the_first_tool_that_can(self):
         self.write_image(base(), Cmd=["sh", "-c", "echo fetched"])
         self.write("compose.yaml", self.NO_FAULTS + "services: {app: {image: 'own.invalid/a:1'}}")
@@ -476,19 +481,19 @@ class Compose(Case):
         copy = f"{shutil.which('cp')} {self.folder}/image image.tar"
         self.write_tool("docker", "*) echo no daemon >&2; exit 1;;")
         self.assert_refused('exited with status 1: "no daemon"', "compose.yaml")
-        for tool, cases, calls in [
-                ("skopeo", f"copy) {copy};;",
-                 ["copy docker://own.invalid/a:1 docker-archive:image.tar"]),
-                ("podman", f"image) exit 1;; save) {copy};;",
-                 [f"{verb} own.invalid/a:1"
-                  for verb in ("image inspect", "pull", "save -o image.tar")])]:
+        known = digest(configuration([base()], Cmd=["sh", "-c", "echo fetched"]))
+        for tool, cases, fetch in [
+                ("skopeo", f"inspect) echo manifest;; copy) {copy};;",
+                 "copy docker://own.invalid/a:1 docker-archive:image.tar"),
+                ("podman", f"pull) : >$0.has;; image) [ -e $0.has ] && echo {known};;"
+                           f"save) {copy};;", "save -o image.tar own.invalid/a:1")]:
             shutil.rmtree(self.cache)
             (self.folder / "calls").unlink()
             self.write_tool(tool, cases)
             for _ in range(2):
                 self.assertEqual(self.log("compose.yaml"), ["fetched"])
-            self.assertEqual((self.folder / "calls").read_text().splitlines()[2:],
-                             [f"{tool} {call}" for call in calls])
+            calls = (self.folder / "calls").read_text().splitlines()
+            self.assertEqual([call for call in calls if "image.tar" in call], [f"{tool} {fetch}"])
 
     def write_engine(self, name, image_id):
         copy = f"{shutil.which('cp')} {self.folder}/image image.tar"
@@ -507,14 +512,14 @@ class Compose(Case):
         self.assert_refused("building it takes docker or podman", "compose.yaml")
         self.write_tool("docker", "*) echo no daemon >&2; exit 1;;")
         self.assert_refused('exited with status 1: "no daemon"', "compose.yaml")
-        build = (f"podman build --iidfile=id --file={self.folder}/my app/Own --target=last "
-                 f"--build-arg=A=1 --build-arg=B=it is {self.folder}/my app")
+        build = (f"podman build --iidfile=id --format=docker --file={self.folder}/my app/Own "
+                 f"--target=last --build-arg=A=1 --build-arg=B=it is {self.folder}/my app")
         for version, saves in (("1", 1), ("1", 0), ("2", 1)):
             (self.folder / "calls").unlink()
             self.write_image(base(), Cmd=["sh", "-c", f"echo {version}"])
             self.write_engine("podman", version)
             self.assertEqual(self.log("compose.yaml"), [version])
-            self.assertEqual((self.folder / "calls").read_text().splitlines()[1:],
+            self.assertEqual((self.folder / "calls").read_text().splitlines()[2:],
                              [build] + saves * [f"podman save -o image.tar sha256:{version}"])
 
     def test_a_hunt_builds_once_if_the_file_prefers_images_to_the_programs_of_the_host(self):

@@ -136,6 +136,7 @@ services:
   kv: {{image: python, command: /usr/bin/python3 -S server.py, volumes: ["kv:/data"], {use}}}
 volumes: {{kv: }}
 x-seedbed:
+  secrets: {{public: [COLOUR]}}
   clients: {{user: {{command: /usr/bin/python3 -S client.py}}}}
   history: {{model: register}}
   workload: {{operations: 12, minimum_ok_percent: 20}}

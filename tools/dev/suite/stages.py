@@ -65,6 +65,15 @@ def run_in_other_worlds(results: Results) -> bool:
     return True
 
 
+def compare_with_engine(results: Results) -> bool:
+    builds.build_release(["seedbed"], results)
+    check = checks.Check("containers behave as under Podman",
+                         ["tools/dev/compare_engine", "tests/programs/containers/cases",
+                          f"--seedbed={builds.folder_of('release')}/bin/seedbed"])
+    checks.run_checks("Compose cases under a container engine", [check], results)
+    return True
+
+
 def is_compiled(test: str) -> bool:
     """seedbed_test() gives its tests the names PROGRAM:Suite.Test. The others are scripts."""
     return ":" in test
@@ -101,6 +110,7 @@ def stages_of(mode: str) -> list[Stage]:
         ]
     if is_full:
         stages += [Stage("worlds", run_in_other_worlds),
+                   Stage("engine", compare_with_engine),
                    Stage("clang", platforms.compare_with_clang),
                    Stage("newest", platforms.compare_with_newest_toolchain)]
     return stages

@@ -117,6 +117,7 @@ class FileLayout {
       case MountPlan::Type::kTmpfs:
         mount.kind = Kind::kTmpfs;
         mount.made_up.mode = S_IFDIR | wanted.mode.value_or(01777);
+        mount.capacity_bytes = wanted.size;
         break;
       case MountPlan::Type::kText:
         mount.kind = Kind::kText;

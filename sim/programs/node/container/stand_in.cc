@@ -9,7 +9,6 @@
 
 #include "sim/child/host/host_view.h"
 #include "sim/core/guard.h"
-#include "sim/core/join.h"
 #include "sim/programs/node/machine.h"
 #include "sim/programs/node/node_setup.h"
 
@@ -19,6 +18,32 @@ namespace {
 // Without these, a program of the host may not find its parts.
 constexpr std::array<std::string_view, 5> kVariablesOfInstallation{"HOME", "LD_LIBRARY_PATH",
                                                                    "PATH", "TMPDIR", "USER"};
+
+// These entries of RolePlan::not_simulated withhold something that a program may need. The others
+// are restrictions, or MountWatch notices their use.
+constexpr std::string_view kDifferencesThatWithhold[] = {"a user with a name",
+                                                         "a working_dir outside of a bind mount",
+                                                         "the host-gateway",
+                                                         "sharing the VOLUMEs of an image",
+                                                         "cap_add",
+                                                         "credential_spec",
+                                                         "devices",
+                                                         "dns",
+                                                         "dns_opt",
+                                                         "dns_search",
+                                                         "domainname",
+                                                         "external_links",
+                                                         "gpus",
+                                                         "ipc",
+                                                         "mac_address",
+                                                         "pid",
+                                                         "privileged",
+                                                         "runtime",
+                                                         "stdin_open",
+                                                         "sysctls",
+                                                         "tty",
+                                                         "use_api_socket",
+                                                         "uts"};
 
 // As a shell reports a program that it cannot find or execute.
 bool lacks_program(int status) {
@@ -36,8 +61,9 @@ std::string difference_from_image(const Machine& machine, const ContainerPlan& c
   const bool has_worked = time_left_for_setup(machine) == kForever &&
                           machine.shared().counts->nodes[machine.env().self()].has_sent_data;
   if (!ignored.empty() && !has_worked) return fmt::format("{}, without {}", start, ignored);
-  if (!role.not_simulated.empty() && !has_worked && machine.rules().explains_exits)
-    return "Seedbed does not simulate " + join_with(role.not_simulated, ", ");
+  const auto lacked = std::ranges::find_first_of(role.not_simulated, kDifferencesThatWithhold);
+  if (lacked != role.not_simulated.end() && !has_worked && machine.rules().explains_exits)
+    return "Seedbed does not simulate " + *lacked;
   return lacks_program(status) && !role.image
              ? start + ", which may have programs that this host lacks"
              : "";

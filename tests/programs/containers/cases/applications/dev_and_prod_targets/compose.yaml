@@ -1,0 +1,5 @@
+services:
+  dev:
+    build: {context: ., dockerfile: docker/Dockerfile, target: dev}
+  prod:
+    build: {context: ., dockerfile: docker/Dockerfile, args: {RELEASE: "2.4"}}

@@ -1,0 +1,3 @@
+# shellcheck shell=sh
+export ENCODING=utf8
+umask 077

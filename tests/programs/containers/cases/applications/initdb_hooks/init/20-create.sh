@@ -1,0 +1,2 @@
+#!/bin/sh
+echo "$DB_NAME $ENCODING" | tee "/var/lib/db/$DB_NAME"

@@ -1,0 +1,4 @@
+services:
+  base:
+    build: .
+    environment: {APP_C: common, APP_D: common}

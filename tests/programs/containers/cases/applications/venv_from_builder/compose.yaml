@@ -1,0 +1,2 @@
+services:
+  app: {build: ., command: [--name, world]}

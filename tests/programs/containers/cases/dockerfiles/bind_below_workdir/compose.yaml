@@ -1,0 +1,4 @@
+services:
+  app:
+    build: .
+    volumes: ["./production.ini:/app/shop.ini"]

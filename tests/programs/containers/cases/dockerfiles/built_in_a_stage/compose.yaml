@@ -1,0 +1,4 @@
+services:
+  app:
+    build: .
+    command: [sh, /app/run.sh]

@@ -1,0 +1,4 @@
+services:
+  app:
+    build: .
+    environment: {CONFIG: /app/shop.ini}

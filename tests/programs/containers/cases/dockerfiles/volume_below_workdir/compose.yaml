@@ -1,0 +1,5 @@
+services:
+  app:
+    build: .
+    volumes: ["state:/app/state"]
+volumes: {state: }

@@ -1,0 +1,5 @@
+services:
+  app:
+    build: .
+    volumes: ["pages:/srv/pages"]
+volumes: {pages: }

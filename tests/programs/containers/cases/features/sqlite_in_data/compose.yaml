@@ -1,0 +1,5 @@
+services:
+  app:
+    build: .
+    volumes: ["state:/data"]
+volumes: {state: }
