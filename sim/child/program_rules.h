@@ -44,6 +44,8 @@ struct ProgramRules {
   bool has_files_of_docker = false;
   bool has_process_one = false;  // the main process of a container has the id 1
   bool keeps_jobs_finished = false;
+  // A start after another container takes time, and the set-up waits for one with ports.
+  bool paces_starts = false;
   bool explains_exits = false;  // also those that a restart policy hides
 };
 
@@ -77,6 +79,7 @@ inline constexpr ProgramRules kThirdRules = [] {
   rules.has_files_of_docker = true;
   rules.has_process_one = true;
   rules.keeps_jobs_finished = true;
+  rules.paces_starts = true;
   rules.explains_exits = true;
   return rules;
 }();

@@ -1,5 +1,6 @@
 // Faults of disks.
 #include <algorithm>
+#include <vector>
 
 #include "sim/fault/aimed_files.h"
 #include "sim/fault/catalogue.h"
@@ -77,8 +78,11 @@ void make_image(Stage& stage) {
 }
 
 void restore_image(Stage& stage) {
+  std::vector<const SimDisk*> restored;  // the nodes of one machine have the same
   for (const NodeId id : stage.fault.targets) {
     Node& node = stage.world.node(id);
+    if (std::ranges::count(restored, &node.disk()) > 0) continue;
+    restored.push_back(&node.disk());
     node.cut_power();
     node.disk().restore(stage.fault.id);
     node.restore_power();

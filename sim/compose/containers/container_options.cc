@@ -85,6 +85,9 @@ Tree container_options(const RoleDraft& role, const Project* project, Warnings& 
   if (service.keys["init"].boolean(false)) fields.set("init", "true");
   if (std::ranges::any_of(service.keys["security_opt"].texts(), forbids_new_privileges))
     fields.set("no_new_privileges", "true");
+  const bool has_ports =
+      !service.keys["ports"].children().empty() || !service.keys["expose"].children().empty();
+  if (has_ports && service.health_test.empty()) fields.set("has_ports", "true");
   add_ulimits(service.keys["ulimits"], fields);
   add_extra_hosts(service.keys["extra_hosts"], fields, warnings);
   if (service.has_optional_health)

@@ -92,6 +92,9 @@ class HostBuild {
     for (const BuildStage::Copy& copy : stage_.copies) {
       Tree& fields = add_copy(role_, copy.source, copy.target);
       if (!copy.mode.empty()) fields.set("mode", "0" + copy.mode);
+      // A node's own /data hides what is not copied there by name.
+      if (copy.target == "/" && is_on_host(copy.source / "data"))
+        add_copy(role_, copy.source / "data", "/data");
     }
     if (stage_.lacks_files) stage_.copies.insert(stage_.copies.begin(), {results, stage_.folder});
   }

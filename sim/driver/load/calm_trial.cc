@@ -1,18 +1,24 @@
 #include "sim/driver/load/calm_trial.h"
 
+#include <fmt/format.h>
+
 #include "sim/child/forked.h"
 #include "sim/explore/reproducer/reproducer.h"
 #include "sim/run/run.h"
 
 namespace seedbed {
 
-bool passes_without_faults(const Scenario& scenario) {
+std::string failure_without_faults(const Scenario& scenario) {
   Forked trial([&] {
     Runner runner;
     const Reproducer calm{.scenario = resolve(scenario, 1), .seed = 1};  // its script is empty
-    return std::string(to_string(replay(runner, calm).verdict));
+    const RunResult result = replay(runner, calm);
+    if (result.verdict == Verdict::kPass) return std::string();
+    const Diagnosis& why = result.diagnosis;
+    return fmt::format("{} {} {} {} {} {}", to_string(result.verdict), result.reason_check,
+                       why.role, why.process_end, why.exception, why.site);
   });
-  return trial.wait(std::nullopt) == to_string(Verdict::kPass);
+  return trial.wait(std::nullopt).value_or("");
 }
 
 }  // namespace seedbed

@@ -57,6 +57,7 @@ Outcome write_stream(const Call& call, const Buffers& buffers) {
     if (result == -EPIPE) call.raise(SIGPIPE);
     if (result < 0) return progress->partial().value_or(result);
     progress->written += result;
+    ++call.kernel.progress_without_call;
     const bool goes_on =
         waits && progress->written < progress->bytes.size() && description->type() != 0;
     return goes_on ? std::nullopt : Outcome(progress->written);

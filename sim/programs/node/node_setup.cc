@@ -101,6 +101,20 @@ void await_readiness(Machine& machine, const Job* program) {
   }
 }
 
+// A declared port is no promise, so the set-up goes on without it after a while.
+void await_listening(Machine& machine, const Job* program) {
+  constexpr Duration kPatience = 30s;
+  const std::optional<ContainerPlan>& container = machine.plan().container;
+  if (!container || !container->has_ports || !machine.rules().paces_starts ||
+      has_health_check(machine) || machine.role().client())
+    return;
+  Env& env = machine.env();
+  const NodeTime end = env.now() + std::min(kPatience, time_left_for_setup(machine) / 2);
+  while (!machine.shared().counts->nodes[env.self()].listens && env.now() < end &&
+         (program == nullptr || !program->has_ended))
+    env.sleep(kFirstReadinessPause);
+}
+
 void finish_setup_phase(Machine& machine) {
   const Setup& setup = machine.setup();
   SharedRun& shared = machine.shared();
@@ -174,6 +188,7 @@ void forget_setup_on_disk(const Machine& machine) {
 void announce_when_ready(Machine& machine, const Job* program) {
   if (!is_setting_up(machine)) return;
   if (has_health_check(machine)) await_readiness(machine, program);
+  await_listening(machine, program);
   end_first_start(machine);
   machine.shared().nodes[machine.env().self()].is_ready = true;
   if (has_health_check(machine))

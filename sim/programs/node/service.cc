@@ -6,6 +6,7 @@
 #include <csignal>
 
 #include "sim/core/strings.h"
+#include "sim/fault/program_faults.h"
 #include "sim/programs/node/container/health_check.h"
 #include "sim/programs/node/member_host.h"
 #include "sim/programs/node/node_setup.h"
@@ -24,6 +25,9 @@ using Condition = RolePlan::Condition;
 constexpr Duration kFirstRestartDelay = 100ms;
 constexpr Duration kMaxRestartDelay = 60s;
 constexpr Duration kLifetimeThatResetsDelay = 10s;
+
+// No engine is faster. Without it, a service could overtake the one on which it depends.
+constexpr Duration kTimeToStartContainer = 100ms;
 
 constexpr Duration kHealthPause = 1s;
 
@@ -107,6 +111,12 @@ void await_dependencies(Machine& machine) {
       machine.shared().node_got_ready.wait_for(left);
     }
   }
+  const RolePlan& role = machine.plan();
+  const bool follows_start = std::ranges::count(role.depends_on, Condition::kStarted,
+                                                &RolePlan::Dependency::condition) > 0;
+  if (follows_start && role.container && machine.rules().paces_starts &&
+      number(machine.env().incarnation()) == 1)
+    machine.env().sleep(kTimeToStartContainer);
 }
 
 void announce_start(Machine& machine) {
@@ -179,6 +189,10 @@ void watch_health(Machine& machine, const std::shared_ptr<Job>& server) {
     const Time healing = kStart + machine.shared().phase->origin() + faults_end(data);
     if (healing > env.scheduler().now()) env.scheduler().sleep(healing - env.scheduler().now());
     if (machine.setup().clients.empty()) reach(env, kOnlyHealthProbe);
+    // A process 1 without a handler stays healthy until its grace period is over.
+    while (machine.plan().container && machine.rules().has_process_one &&
+           !machine.setup().views->get<ProgramFaults>()->restarts.empty())
+      env.sleep(kHealthPause);
     if (!await_certain_membership(machine)) return emit_observation(env, kHealthEvent, {});
     for (;;) {
       const std::shared_ptr<Job> job = server;

@@ -82,7 +82,8 @@ ContainerPlan plan_of_container(const servers::wire::Container& container) {
                      .could_use_image = container.could_use_image(),
                      .has_init = container.init(),
                      .extra_hosts = {container.extra_host().begin(), container.extra_host().end()},
-                     .has_no_new_privileges = container.no_new_privileges()};
+                     .has_no_new_privileges = container.no_new_privileges(),
+                     .has_ports = container.has_ports()};
   for (const auto& limit : container.ulimit())
     plan.resource_limits[static_cast<int>(limit.resource())] = {static_cast<rlim_t>(limit.soft()),
                                                                 static_cast<rlim_t>(limit.hard())};

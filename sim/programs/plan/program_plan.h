@@ -94,6 +94,7 @@ struct ContainerPlan {
   std::optional<std::chrono::nanoseconds> time_for_optional_health;
   std::map<int, rlimit> resource_limits;
   bool has_no_new_privileges = false;
+  bool has_ports = false;
 };
 
 struct RolePlan {

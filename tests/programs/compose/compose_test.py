@@ -167,15 +167,14 @@ class Reading(Case):
                 networks: {default: {mac_address: "02:00:00:00:00:01"}}
                 volumes:
                   - /run/docker.sock:/run/docker.sock
-                  - media:/media
-            volumes: {media: }
+                  - ./media:/media
             """)
         scenario = self.seedbed(PASS, "compose", "compose.yaml")
         self.assert_in_order(":6: pid is not", ":7: mac_address is not",
                              ":9: the host's socket /run/docker.sock is not",
                              ":10: sharing writes to /media among nodes is not")
         self.assertEqual(self.log.count("warning"), 5)
-        self.assertIn('data_path: "/media"', scenario)
+        self.assertIn('target: "/media"', scenario)
         self.assertIn('host_socket: "/run/docker.sock"', scenario)
 
     def test_only_the_health_script_of_the_image_is_replaced(self):

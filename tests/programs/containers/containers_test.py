@@ -24,7 +24,7 @@ PYTHON = "/usr/bin/python3 -S"
 def one_fault(fault, role):
     return (f"x-seedbed: {{disk: {{lose_unsynced_percent: 100}}, faults: {{begin_ms: 1000, "
             f"end_ms: 4000, dose: {{fault: {fault}, role: {role}, odds_percent: 100, "
-            "duration_ms: 1000, at_disk_operation_percent: 0}}}\n")
+            "duration_ms: 1000, max_disk_operation: 9, at_disk_operation_percent: 0}}}\n")
 
 
 class EngineResults(Case):
@@ -143,6 +143,15 @@ class Life(Case):
         self.assertRegex(self.run_project(FOUND),
                          "app was refused by db before db was ready.*condition: service_healthy")
 
+    def test_a_dependent_starts_later_and_the_faults_wait_for_a_declared_port(self):
+        self.write("compose.yaml", f"""
+            services:
+              db: {{command: sh -c 'echo first; sleep 3; {PYTHON} -m http.server', expose: [8000]}}
+              other: {{command: echo second, depends_on: [db]}}
+            """, NO_FAULTS)
+        self.run_project(PASS)
+        self.assert_in_order("first", "second", "Serving HTTP", "the set-up is over")
+
     def test_only_an_optional_dependency_may_stay_unhealthy(self):
         for required, code in ("false", PASS), ("true", FOUND):
             self.write("compose.yaml", f"""
@@ -253,6 +262,12 @@ class SharedVolumes(Case):
         self.run_project(PASS)
         self.assert_in_order("/out/lock", "kill begins", "/in/lock")
         self.assertEqual(self.log.count("/lock"), 2)
+
+    def test_the_control_of_a_hunt_puts_the_common_disk_back(self):
+        self.write_pair("while sleep 0.1; do echo >>/out/a; done", "exec sleep 999", NO_FAULTS)
+        report = self.seedbed(None, "hunt", "compose.yaml", "--seeds", "1", "--store", "none")
+        self.assertIn("pass 1", report)
+        self.assertNotIn("died", report)
 
     def test_a_paused_writer_holds_nobody_up(self):
         self.write_pair("while :; do echo >/out/a; sleep 0.2; done",

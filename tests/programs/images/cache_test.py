@@ -47,7 +47,7 @@ class Choice(WithEngine):
         self.assertIn("add --images",
                       " ".join(self.seedbed(FOUND, "run", "compose.yaml").stdout.split()))
         ran = self.seedbed(FOUND, "run", "compose.yaml", "--images", "--record", "a.repro")
-        self.assertIn("run compose.yaml --images --seed", ran.stdout)
+        self.assertIn("compose.yaml --images --seed", ran.stdout)
         self.seedbed(FOUND, "regress", ".")
         self.tag("two")
         self.assertIn("stays fixed", self.seedbed(PASS, "regress", ".").stdout)

@@ -485,7 +485,7 @@ class Compose(Case):
         for tool, cases, fetch in [
                 ("skopeo", f"inspect) echo manifest;; copy) {copy};;",
                  "copy docker://own.invalid/a:1 docker-archive:image.tar"),
-                ("podman", f"pull) : >$0.has;; image) [ -e $0.has ] && echo {known};;"
+                ("podman", f"pull) : >pulled;; image) [ -e pulled ] && echo {known};;"
                            f"save) {copy};;", "save -o image.tar own.invalid/a:1")]:
             shutil.rmtree(self.cache)
             (self.folder / "calls").unlink()

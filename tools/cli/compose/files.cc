@@ -97,8 +97,8 @@ Scenario load_translation(const compose_file::ScenarioText& translation, const S
 }
 
 // Throws ConfigError if the scenario cannot run.
-bool translation_passes(const ComposeTranslation& read, const ScenarioFile& file,
-                        const Context& context, TypedSettings settings) {
+std::string failure_of_translation(const ComposeTranslation& read, const ScenarioFile& file,
+                                   const Context& context, TypedSettings settings) {
   Scenario scenario = load_translation(read.text, file, context, settings);
   std::vector<std::string> changes(settings.begin(), settings.end());
   std::erase_if(changes, is_applied_by_loading);
@@ -107,7 +107,7 @@ bool translation_passes(const ComposeTranslation& read, const ScenarioFile& file
   set_fields(scenario, changes);
   if (const std::optional<Objection> missing = missing_for_servers(scenario))
     throw ConfigError(fmt::format("{}: {}", read.text.place_of(missing->field), missing->what));
-  return passes_without_faults(scenario);
+  return failure_without_faults(scenario);
 }
 
 // Only a run can tell whether the programs work with made-up secrets.
@@ -116,11 +116,12 @@ ComposeTranslation translate_with_working_secrets(const ScenarioFile& file, cons
   ComposeTranslation made_up = translate_compose_files({file.path}, context, settings, stored);
   const Variables& values = made_up.project.made_up_secrets;
   // A reproducer's own values were tried when it was recorded.
-  if (std::ranges::includes(stored, values) || translation_passes(made_up, file, context, settings))
-    return made_up;
+  if (std::ranges::includes(stored, values)) return made_up;
+  const std::string failure = failure_of_translation(made_up, file, context, settings);
+  if (failure.empty()) return made_up;
   ComposeTranslation real = translate_compose_files({file.path}, context, settings, stored,
                                                     compose_file::SecretValues::kReal);
-  if (!translation_passes(real, file, context, settings)) return made_up;
+  if (failure_of_translation(real, file, context, settings) == failure) return made_up;
   print_about_variables(values,
                         "note: the programs fail with made-up values for {}, so they get the real "
                         "ones, which no reproducer holds",
