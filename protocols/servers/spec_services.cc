@@ -1,7 +1,6 @@
 #include "protocols/servers/spec_services.h"
 
 #include <fmt/format.h>
-#include <sys/stat.h>
 
 #include <algorithm>
 #include <filesystem>
@@ -18,6 +17,8 @@
 
 namespace seedbed::servers {
 namespace {
+
+constexpr uint32_t kMaxMode = 07777;
 
 const run::Role* role_named(const run::Scenario& data, std::string_view name) {
   for (const run::Role& role : data.role()) {
@@ -81,7 +82,7 @@ std::string complaint_about_mount(const wire::Mount& mount) {
   const bool needs_source = programs::MountPlan{.type = *type}.has_file_of_host();
   if ((needs_source && mount.source().empty()) || !target.starts_with('/'))
     return "a mount needs a source, and an absolute path as its target";
-  if (mount.mode() > ALLPERMS) return "the mode of a mount is at most 07777";
+  if (mount.mode() > kMaxMode) return "the mode of a mount is at most 07777";
   return programs::may_lie_on_disk(target) ? "" : "nothing can be mounted at " + target;
 }
 
@@ -95,7 +96,7 @@ std::string complaint_about_host_program(const wire::Service& service) {
       return "without an image, group_add takes numbers";
   }
   for (const wire::Copy& copy : service.host_build().copy()) {
-    if (!is_normal_path(copy.target()) || copy.mode() > ALLPERMS)
+    if (!is_normal_path(copy.target()) || copy.mode() > kMaxMode)
       return "a copy needs an absolute path as its target, and a mode of at most 07777";
   }
   return "";

@@ -62,8 +62,8 @@ Tree& add_fields_of(RoleDraft& role, const Mount& mount, const std::string& type
   return fields;
 }
 
-// A program that starts in a folder of the host can reach a source by two paths. A link keeps what it
-// sees there the same.
+// A program that starts in a folder of the host can reach a source by two paths. A link keeps what
+// it sees there the same.
 bool needs_link(const RoleDraft& role, const Mount& mount) {
   if (role.runs_in_image || role.is_known_image || !role.options["working_dir"].is_null())
     return false;

@@ -1,5 +1,5 @@
-// Volumes, bind mounts, secrets and configs, as the mounts of options.service. The host's files never
-// change.
+// Volumes, bind mounts, secrets and configs, as the mounts of options.service. The host's files
+// never change.
 #pragma once
 
 #include <filesystem>

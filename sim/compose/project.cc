@@ -145,7 +145,7 @@ class ServiceReader {
       read_env_file({.text = text,
                      .name = shown_path(path),
                      .is_raw = file["format"].text() == "raw",
-                     .is_tracked = is_tracked_by_git(path)},
+                     .is_tracked = reading_.private_values.is_public_file(path)},
                     {&files_.variables, &own}, variables, reading_);
     }
     for (const Tree& variable : keys["environment"].entries()) variables.erase(variable.key);

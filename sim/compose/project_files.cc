@@ -32,7 +32,9 @@ Variables with_env_files(const Variables& outer, Paths files, const fs::path& fo
   Variables variables;
   for (const fs::path& file : files) {
     const std::string text = read_text_file(file, place, reading.budget);
-    read_env_file({.text = text, .name = shown_path(file), .is_tracked = is_tracked_by_git(file)},
+    read_env_file({.text = text,
+                   .name = shown_path(file),
+                   .is_tracked = reading.private_values.is_public_file(file)},
                   {&outer}, variables, reading);
   }
   for (const auto& [name, value] : outer) {

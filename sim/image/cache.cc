@@ -33,7 +33,8 @@ fs::path image_cache() {
 constexpr const char* kUnfinishedPrefix = "unfinished-";
 constexpr const char* kSizeFile = ".size";
 
-// Each entry has one byte of the file `images.locks`, so one descriptor serves for all. Forks share it.
+// Each entry has one byte of the file `images.locks`, so one descriptor serves for all. Forks share
+// it.
 class EntryLocks {
  public:
   explicit EntryLocks(int access) {

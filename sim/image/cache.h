@@ -38,8 +38,9 @@ std::filesystem::path find_cached_folder(const std::string& name);
 // The paths of all folders whose names begin with `prefix`. They are not locked.
 std::vector<std::filesystem::path> cached_folders(const std::string& prefix);
 
-// Removes what killed processes have left. Then, while the cache exceeds its size, removes the folder
-// that was unused longest. Spares those that are locked, and those that `irreplaceable` names.
+// Removes what killed processes have left. Then, while the cache exceeds its size, removes the
+// folder that was unused longest. Spares those that are locked, and those that `irreplaceable`
+// names.
 void trim_cache(const std::function<std::set<std::string>()>& irreplaceable);
 
 // False if a file of the cache is gone, or no longer has its `size`.

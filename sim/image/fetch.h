@@ -26,11 +26,12 @@ struct OfferedImage {
 
 enum class MayPull { kNo, kYes };
 
-// The image that `name` stands for now, from Docker, Podman or skopeo. Blocks, and throws ConfigError.
+// The image that `name` stands for now, from Docker, Podman or skopeo. Blocks, and throws
+// ConfigError.
 OfferedImage find_image(const std::string& name, MayPull may_pull);
 
-// Blocks while Docker or Podman builds the image, and throws ConfigError. Only the engine knows whether
-// the sources have changed, so each call asks it. The context is absolute.
+// Blocks while Docker or Podman builds the image, and throws ConfigError. Only the engine knows
+// whether the sources have changed, so each call asks it. The context is absolute.
 OfferedImage build_image(const BuildRecipe& recipe);
 
 }  // namespace seedbed::container

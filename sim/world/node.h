@@ -117,8 +117,8 @@ class Node {
   // It will soon: see Action::prefetch().
   void prefetch(const Packet& packet, uint32_t step) const;
 
-  // From now on this node runs on the machine of `first`: it uses that node's disk, and all nodes of
-  // the machine lose power together. Call it before the node has used its own disk.
+  // From now on this node runs on the machine of `first`: it uses that node's disk, and all nodes
+  // of the machine lose power together. Call it before the node has used its own disk.
   void join_machine_of(Node& first);
   bool owns_disk() const { return disk_ == &own_disk_; }
 

@@ -30,7 +30,7 @@ std::vector<Layer> layers_of_sim() {
       // Reads container images. The one door to libarchive.
       {"sim/image/",
        {"sim/core/", "sim/child/", "sim/guest/"},
-       {"fmt/", "google/protobuf/", "nlohmann/", "sys/", "archive.h", "archive_entry.h", "poll.h",
+       {"fmt/", "google/protobuf/", "nlohmann/", "sys/", "archive.h", "archive_entry.h", "fcntl.h",
         "sodium.h", "unistd.h"}},
       {"sim/world/", {"sim/core/"}, {"fmt/", "google/protobuf/"}},
       {"sim/trace/", {"sim/core/"}, {"fmt/", "google/protobuf/", "zstd.h"}},
@@ -51,7 +51,7 @@ std::vector<Layer> layers_of_sim() {
       {"sim/programs/plan/",
        {"sim/core/", "sim/run/", "sim/child/program_rules.h", "sim/image/image_name.h",
         "sim/programs/supervision.pb.h"},
-       {"fmt/"}},
+       {"fmt/", "sys/resource.h"}},
       // Runs the programs of users, for any protocol.
       {"sim/programs/",
        {"sim/core/", "sim/child/", "sim/guest/", "sim/image/", "sim/world/", "sim/fault/",
@@ -61,7 +61,7 @@ std::vector<Layer> layers_of_sim() {
       {"sim/compose/",
        {"sim/core/", "sim/child/", "sim/history/formats/encoding.h", "sim/run/",
         "sim/programs/plan/"},
-       {"fmt/", "google/protobuf/", "yaml.h"}},
+       {"fmt/", "google/protobuf/", "fnmatch.h", "glob.h", "grp.h", "yaml.h"}},
       // Env on a real machine: sockets, files, clocks and server processes.
       {"sim/real/",
        {"sim/core/", "sim/child/", "sim/world/", "sim/fault/", "sim/history/", "sim/check/",

@@ -1,4 +1,5 @@
-// Runs a program of this machine for Seedbed's own needs, outside any run: git, or a container engine.
+// Runs a program of this machine for Seedbed's own needs, outside any run: git, or a container
+// engine.
 //
 //   run_tool({.line = "docker version"}, {.timeout = 10s}).has_succeeded
 #pragma once

@@ -1,5 +1,5 @@
-// BuildStage: what a stage of a Dockerfile amounts to if nothing is run, and only files of the build
-// context are copied.
+// BuildStage: what a stage of a Dockerfile amounts to if nothing is run, and only files of the
+// build context are copied.
 #pragma once
 
 #include <filesystem>

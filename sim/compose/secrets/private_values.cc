@@ -12,7 +12,8 @@
 
 namespace seedbed::compose_file {
 
-bool is_tracked_by_git(const std::filesystem::path& file) {
+bool PrivateValues::is_public_file(const std::filesystem::path& file) const {
+  if (!hides_) return false;
   std::error_code ignored;  // a tracked link may lead to a private file
   const std::filesystem::path real = weakly_canonical(file, ignored);
   const std::string line =

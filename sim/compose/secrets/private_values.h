@@ -13,9 +13,6 @@
 
 namespace seedbed::compose_file {
 
-// Blocks while git answers. False without git or a repository.
-bool is_tracked_by_git(const std::filesystem::path& file);
-
 class PrivateValues {
  public:
   // Hides nothing, and only counts uses.
@@ -23,10 +20,14 @@ class PrivateValues {
   // `public_names` may have "*". A value that is a word of `public_text` is public too.
   PrivateValues(std::vector<std::string> public_names, std::string public_text);
 
+  // Blocks while git says whether it tracks `file`. False without git, or if nothing is hidden.
+  bool is_public_file(const std::filesystem::path& file) const;
+
   // The variable has a private origin.
   void add(const std::string& name, const std::string& value);
 
-  // The project uses the variable. Returns a reference to its value, or the value if that is public.
+  // The project uses the variable. Returns a reference to its value, or the value if that is
+  // public.
   std::string hide(const std::string& name, const std::string& value);
   // The same where no reference can stand. Returns true if the value is private.
   bool note_use(const std::string& name, const std::string& value);

@@ -7,7 +7,8 @@
 
 namespace seedbed {
 
-// Blocks. Empty if a run without faults passes. Otherwise a text that tells its failure from others.
+// Blocks. Empty if a run without faults passes. Otherwise a text that tells its failure from
+// others.
 std::string failure_without_faults(const Scenario& scenario);
 
 }  // namespace seedbed

@@ -5,8 +5,9 @@
 
 namespace seedbed {
 
-// Throws ConfigError if the scenario refers to a value that this machine lacks. Otherwise masks from
-// now on those values, its secret files, and the secrets of env files that its programs may read.
+// Throws ConfigError if the scenario refers to a value that this machine lacks. Otherwise masks
+// from now on those values, its secret files, and the secrets of env files that its programs may
+// read.
 void require_secrets(const Scenario& scenario);
 
 }  // namespace seedbed

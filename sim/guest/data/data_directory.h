@@ -8,8 +8,8 @@
 //     data.complete(*operation, 0);
 //
 // Further folders may lie on the disk too. Their files stay the host's until a program changes
-// them, and are adopted then. Nodes that share a volume have one DataDirectory, for as long as any of
-// them runs.
+// them, and are adopted then. Nodes that share a volume have one DataDirectory, for as long as any
+// of them runs.
 //
 // A thread waits in its system call until its operations are complete, and nothing shows their
 // effect before. So no output of a program can depend on an operation that the disk has not seen.

@@ -9,7 +9,6 @@
 #include "sim/child/host/closed_environment.h"
 #include "sim/core/check.h"
 #include "sim/guest/call.h"
-#include "sim/guest/data/storage.h"
 #include "sim/guest/file_tree.h"
 #include "sim/guest/root/host_entries.h"
 #include "sim/guest/root/packed_host.h"
@@ -158,7 +157,7 @@ bool RootFiles::is_needed(const std::string& path, const std::string& tmpfs) con
 
 // No node sees the host's /data.
 Location RootFiles::find_on_host(const std::string& path) const {
-  if (has_image() || is_within(path, kDataDirectory)) return {.path = path};
+  if (has_image() || is_within(path, "/data")) return {.path = path};
   try {
     return closed_ == nullptr ? on_host({.path = path}) : on_closed_host(*closed_, path, false);
   } catch (const CallError& error) {

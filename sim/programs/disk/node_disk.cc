@@ -81,7 +81,8 @@ void add_mount_point(const guest::GuestOptions& node, const std::string& folder)
     node.data->add_initial_file(place, guest::CachedFile{.mode = S_IFDIR | 0755});
 }
 
-// Copies what the image has below `folder` to `place` on the disk. Returns false if that is nothing.
+// Copies what the image has below `folder` to `place` on the disk. Returns false if that is
+// nothing.
 bool copy_built_files(const guest::GuestOptions& node, const std::string& folder,
                       const std::string& place) {
   const guest::RootFiles& root = *node.files->root_files();

@@ -18,8 +18,8 @@ namespace seedbed::programs {
 // Sets the `test`, `exception` and `site` that the end of a program's `output` names.
 void read_crash_report(std::string_view output, Diagnosis& diagnosis);
 
-// `text` on one line, in which long words with digits become "#". Those are mostly identifiers, which
-// differ in each run. Statuses and error numbers are shorter.
+// `text` on one line, in which long words with digits become "#". Those are mostly identifiers,
+// which differ in each run. Statuses and error numbers are shorter.
 std::string without_identifiers(std::string_view text);
 
 // Keeps as much of the end of a program's output as a report may take.

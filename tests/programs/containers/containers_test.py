@@ -11,8 +11,8 @@ import subprocess
 import sys
 import unittest
 
-sys.path[1:1] = [str(pathlib.Path(__file__).resolve().parents[1] / name)
-                 for name in ("compose", "images")]
+sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1] / "compose"))
+sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1] / "images"))
 
 from builder import archive, entry, folder, host_programs, saved, tar
 from compose_test import FOUND, INCONCLUSIVE, NO_FAULTS, PASS, SEEDBED, SKIPPED, Case
@@ -28,7 +28,7 @@ def one_fault(fault, role):
 
 
 class EngineResults(Case):
-    def compare(self, way, cases=HERE / "cases"):
+    def compare(self, way, cases=HERE.parents[1] / "containers"):
         self.write("compose.yaml", "services: {a: {command: 'true'}}\n", NO_FAULTS)
         self.run_project(PASS)  # or skips
         return subprocess.run(

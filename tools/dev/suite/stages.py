@@ -68,7 +68,7 @@ def run_in_other_worlds(results: Results) -> bool:
 def compare_with_engine(results: Results) -> bool:
     builds.build_release(["seedbed"], results)
     check = checks.Check("containers behave as under Podman",
-                         ["tools/dev/compare_engine", "tests/programs/containers/cases",
+                         ["tools/dev/compare_engine", "tests/containers",
                           f"--seedbed={builds.folder_of('release')}/bin/seedbed"])
     checks.run_checks("Compose cases under a container engine", [check], results)
     return True
