@@ -57,6 +57,7 @@ std::optional<Objection> objection_to_fields_of_servers(const run::Scenario& dat
     if (!role.remove_member().empty()) return objection(field("remove_member"));
     if (!role.join_command().empty()) return objection(field("join_command"));
     if (!role.data_path().empty()) return objection(field("data_path"));
+    if (role.ends_setup()) return objection(field("ends_setup"));
     if (role.restart_from_template()) return objection(field("restart_from_template"));
   }
   return std::nullopt;

@@ -15,7 +15,7 @@ struct ChildCommand {
   std::string line;
   std::string directory;  // the working directory; empty: the current one
   // Changes to Seedbed's environment, in order: "NAME=VALUE" sets a variable, "NAME+=FOLDER"
-  // appends to a list such as PATH, and "NAME" removes a variable.
+  // appends to a list such as PATH, "NAME^=FOLDER" prepends, and "NAME" removes a variable.
   std::vector<std::string> environment = {};
   // If set, these "NAME=VALUE" stand for Seedbed's environment in a program without the supervisor.
   std::optional<std::vector<std::string>> closed_environment = std::nullopt;

@@ -47,6 +47,10 @@ struct ProgramRules {
   // A start after another container takes time, and the set-up waits for one with ports.
   bool paces_starts = false;
   bool explains_exits = false;  // also those that a restart policy hides
+
+  // --- Faults and their aftermath ---
+  bool cuts_replies = false;    // the beginning of a long reply may arrive before the rest is lost
+  bool spaces_queries = false;  // a query that finds rows is repeated only a few times
 };
 
 // Up to release 0.4.0.
@@ -81,6 +85,8 @@ inline constexpr ProgramRules kThirdRules = [] {
   rules.keeps_jobs_finished = true;
   rules.paces_starts = true;
   rules.explains_exits = true;
+  rules.cuts_replies = true;
+  rules.spaces_queries = true;
   return rules;
 }();
 

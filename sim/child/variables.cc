@@ -48,6 +48,9 @@ void apply_changes(const std::vector<std::string>& changes, Variables& variables
     const std::string name = change.substr(0, equals);
     if (equals == std::string::npos) {
       variables.erase(name);
+    } else if (name.ends_with('^')) {
+      std::string& list = variables[name.substr(0, name.size() - 1)];
+      list.insert(0, change.substr(equals + 1) + (list.empty() ? "" : ":"));
     } else if (name.ends_with('+')) {
       std::string& list = variables[name.substr(0, name.size() - 1)];
       list += (list.empty() ? "" : ":") + change.substr(equals + 1);

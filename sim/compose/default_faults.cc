@@ -16,7 +16,7 @@ struct DefaultRate {
 constexpr std::array kDefaultRates{DefaultRate{"message_loss", "loss_permille", "0..30"},
                                    DefaultRate{"message_duplicate", "duplicate_permille", "0..30"},
                                    DefaultRate{"message_reorder", "reorder_permille", "0..100"}};
-// Each fault with its slots.
+// For nodes on stdin: each fault with its slots.
 constexpr std::array kDefaultDoses{std::pair{"crash", "3"}, std::pair{"pause", "2"},
                                    std::pair{"partition", "2"}};
 
@@ -41,8 +41,9 @@ void add_default_times(Tree& scenario) {
                          std::ranges::any_of(scenario["role"].as_list(), needs_setup) ||
                          std::ranges::any_of(scenario["options"]["service"].as_list(), needs_setup);
   Tree& faults = scenario.entry("faults");
-  if (set_if_absent(faults, "end_ms", "10000") && faults.find("begin_ms") == nullptr && has_setup)
-    set_if_absent(faults, "after_setup", "true");
+  if (faults.find("end_ms") != nullptr) return;
+  if (!faults["defaults"].flag()) faults.set("end_ms", "10000");
+  if (faults.find("begin_ms") == nullptr && has_setup) set_if_absent(faults, "after_setup", "true");
 }
 
 // Returns the names of the added faults.
@@ -57,7 +58,7 @@ std::vector<std::string> add_rates_and_doses(Tree& scenario) {
       added.emplace_back(rate.fault);
   }
   Tree& faults = scenario.entry("faults");
-  if (faults.find("dose") != nullptr) return added;
+  if (faults.find("dose") != nullptr || faults["defaults"].flag()) return added;
   for (const auto& [fault, slots] : kDefaultDoses) {
     Tree& dose = faults.entry("dose").append({Tree::Kind::kMapping, faults.place});
     dose.set("fault", fault);
@@ -71,7 +72,6 @@ std::vector<std::string> add_rates_and_doses(Tree& scenario) {
 
 std::vector<std::string> add_default_faults(Tree& scenario) {
   const Tree wanted = scenario["defaults"];
-  const std::vector<std::string> required = scenario["required_faults"].texts();
   scenario.erase_if(
       [](const Tree& e) { return e.key == "defaults" || e.key == "required_faults"; });
   if (wanted.is_null()) return {};
@@ -88,11 +88,11 @@ std::vector<std::string> add_default_faults(Tree& scenario) {
     }
     return {};
   }
+  const bool has_faults_of_servers = wants_faults && scenario["protocol"].text() == "servers" &&
+                                     scenario["faults"].find("dose") == nullptr;
+  if (has_faults_of_servers) scenario.entry("faults").set("defaults", "true");
   add_default_times(scenario);
-  if (!wants_faults) return {};
-  std::vector<std::string> added = add_rates_and_doses(scenario);
-  for (const std::string& fault : required) std::erase(added, fault);
-  return added;
+  return wants_faults ? add_rates_and_doses(scenario) : std::vector<std::string>();
 }
 
 }  // namespace seedbed::compose_file

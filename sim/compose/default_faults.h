@@ -1,5 +1,5 @@
-// The faults of a scenario that asks for `defaults`, as those of pytest and `go test` do. Compose
-// files have others, in translation.cc, which suit services with connections.
+// The faults of a scenario that asks for `defaults`, as those of pytest and `go test` do. Real
+// servers get the doses of sim/programs/plan/default_faults.h.
 #pragma once
 
 #include <string>
@@ -11,7 +11,7 @@ namespace seedbed::compose_file {
 
 // Replaces the keys `defaults` and `required_faults` of `scenario` by the fields that they stand
 // for, as docs/reference/scenarios.md says. A field that is present keeps its value, even null.
-// Returns the added faults that need not fire. Throws ConfigError.
+// Returns the added faults. Throws ConfigError.
 std::vector<std::string> add_default_faults(Tree& scenario);
 
 }  // namespace seedbed::compose_file

@@ -129,7 +129,7 @@ void stand_in_for_postgres(RoleDraft& role, const std::string& tag, Warnings& wa
   if (role.command.empty() || role.command.front().starts_with('-'))
     role.command.insert(role.command.begin(), "postgres");
   if (const std::string folder = debian_postgres_folder(tag); !folder.empty())
-    role.add("env", "PATH+=" + folder, place);
+    role.add("env", "PATH^=" + folder, place);  // before the wrappers, which start Perl
   role.add("package", "postgresql", place);
   // The image serves for its tools, too.
   if (role.command.front() != "postgres" || role.service.entrypoint) return;

@@ -18,40 +18,8 @@ namespace seedbed::compose_file {
 namespace {
 
 constexpr std::string_view kDefaultFields = R"(
-faults: {after_setup: true, end_ms: 12000}
+faults: {after_setup: true}
 limits: {progress_ms: 30000}
-)";
-// A long outage interrupts few requests, because the clients wait. The last dose interrupts many.
-constexpr std::string_view kDefaultFaults = R"(
-faults:
-  dose:
-    - {fault: kill, slots: 2}
-    - {fault: crash}
-    - {fault: pause, slots: 2}
-    - {fault: partition, slots: 2}
-    - {fault: lost_reply, slots: 3}
-    - {fault: graceful_stop}
-    - {fault: rolling_restart, odds_percent: 25}
-    - {fault: lost_reply, slots: 16, odds_percent: 75, duration_ms: 50..250, magnitude: 100..300}
-)";
-// Locks, pools and retries give up after seconds or minutes, and some timers fire once a minute. So
-// three runs in ten are longer, and have an outage that takes up to half of them. Delays
-// between retries grow during an outage, so the final turns come later too.
-constexpr std::string_view kLongerRuns = R"(
-draw:
-  - percent: 30
-    variant:
-      - weight: 6
-        set: [faults.end_ms=40000, limits.progress_ms=60000]
-        draw:
-          - &kind {field: faults.long_outage.fault, value: [kill, crash, pause, partition]}
-          - {field: faults.long_outage.duration_ms, value: [3000, 7000, 12000, 20000]}
-      - weight: 3
-        set: [faults.end_ms=140000, limits.progress_ms=180000]
-        draw: [*kind, {field: faults.long_outage.duration_ms, value: [35000, 50000, 70000]}]
-      - weight: 1
-        set: [faults.end_ms=400000, limits.progress_ms=300000]
-        draw: [*kind, {field: faults.long_outage.duration_ms, value: [130000, 200000]}]
 )";
 // A turn costs little beside the start of the services. Races need turns that begin together.
 constexpr std::string_view kFieldsWithClients = "workload: {operations: 500}";
@@ -167,6 +135,17 @@ Tree program_fields(const Tree& program) {
   return fields;
 }
 
+// A service's role may have another name than the service.
+Tree http_kit_fields(const Tree& http, const std::vector<Service>& services) {
+  Tree kit(Tree::Kind::kMapping, http.place);
+  kit.set("http", http);
+  const std::string url = "//" + http["service"].text();
+  for (const Service& service : services) {
+    if (url.find("//" + service.name + ":") != std::string::npos) kit.set("role", service.role);
+  }
+  return kit;
+}
+
 // The top-level x-seedbed, with `clients` as roles and `checkers` as `checker`.
 Tree own_fields(const Tree& extension, const std::vector<Service>& services) {
   Tree fields(Tree::Kind::kMapping, extension.place);
@@ -181,6 +160,8 @@ Tree own_fields(const Tree& extension, const std::vector<Service>& services) {
         role.set("client", "true");
         merge(role, program_fields(client));
       }
+    } else if (entry.key == "http") {
+      part.entry("options").set("kit", http_kit_fields(entry, services));
     } else if (entry.key == "checkers") {
       for (const Tree& checker : entry.as_list())
         part.entry("checker").append(program_fields(checker));
@@ -223,28 +204,15 @@ void add_time_scales(Tree& scenario, const Tree& own, Settings settings, int64_t
         fields, [&](const char* field) { return is_stated(own, settings, group, field); });
   };
   const bool states_bound = states_any("limits", {"progress_ms", "finish_ms", "settle_ms"});
-  if (!names_faults(own) && !states_any("faults", {"dose", "end_ms", "long_outage"})) {
-    add_defaults(scenario, kLongerRuns);
-    for (Tree& variant : scenario.entry("draw").children().front().entry("variant").children()) {
-      if (states_bound) variant.set("set", variant["set"].children().front());
-    }
-  }
   Tree& limits = scenario.entry("limits");
   if (!states_bound) limits.set("look_again_ms", std::to_string(usual.look_again_ms()));
   if (start_periods_ms > 0)
     limits.set("setup_ms", std::to_string(std::min(usual.setup_ms() + start_periods_ms, kDayMs)));
 }
 
-void add_all_defaults(Tree& scenario, const Tree& own, const Project& project,
-                      const std::vector<std::string>& outside_hosts) {
+void add_all_defaults(Tree& scenario, const Tree& own, const Project& project) {
   add_defaults(scenario, kDefaultFields);
-  if (!names_faults(own)) {
-    add_defaults(scenario, kDefaultFaults);
-    for (const std::string& role : outside_hosts)
-      add_defaults(
-          scenario,
-          fmt::format("faults: {{dose: [{{fault: http_error, role: '{}', slots: 4}}]}}", role));
-  }
+  if (names_faults(own)) add_defaults(scenario, "faults: {end_ms: 12000}");
   add_defaults(scenario, has_clients(scenario) || has_clients(own) ? kFieldsWithClients
                                                                    : kFieldsWithoutClients);
   if (!project.keys["x-seedbed"]["tests"].is_null() &&
@@ -256,17 +224,6 @@ void add_all_defaults(Tree& scenario, const Tree& own, const Project& project,
 }
 
 }  // namespace
-
-std::vector<std::string> default_faults_of(const Project& project) {
-  if (names_faults(project.keys["x-seedbed"])) return {};
-  Tree defaults;
-  add_defaults(defaults, kDefaultFaults);
-  std::vector<std::string> names;
-  for (const Tree& dose : defaults["faults"]["dose"].children())
-    names.push_back(dose["fault"].text());
-  if (!project.keys["x-seedbed"]["hosts"].is_null()) names.emplace_back("http_error");
-  return names;
-}
 
 Tree translate(const Project& project, const std::filesystem::path& folder, Warnings& warnings,
                Settings settings, const ImageChoice& images) {
@@ -291,14 +248,28 @@ Tree translate(const Project& project, const std::filesystem::path& folder, Warn
   Tree own = own_fields(project.keys["x-seedbed"], services);
   const std::vector<std::string> outside_hosts =
       add_outside_hosts(project.keys["x-seedbed"]["hosts"], scenario);
+  if (!names_faults(own)) {
+    add_defaults(scenario, "faults: {defaults: true}");
+    for (const std::string& role : outside_hosts)
+      add_defaults(
+          scenario,
+          fmt::format("faults: {{dose: [{{fault: http_error, role: '{}', slots: 4}}]}}", role));
+  } else if (own["faults"]["dose"].is_list() && own["faults"]["dose"].children().empty() &&
+             !own["options"]["kit"].is_null()) {
+    add_defaults(scenario,
+                 "faults: {dose: [{fault: crash, slots: 0}]}");  // or the kit adds its own
+  }
   // The kit for servers has defaults of its own.
   if (own["options"]["kit"].is_null()) {
-    add_all_defaults(scenario, own, project, outside_hosts);
+    add_all_defaults(scenario, own, project);
     add_time_scales(scenario, own, settings, start_periods_ms);
   }
   // Without any set-up, the faults would not wait for the services that depend on others.
   if (own["setup"].is_null()) scenario.entry("setup").append({"true", scenario.place});
   merge(scenario, std::move(own));
+  // Mistakes in the kit are reported at the options.
+  if (const Tree* http = project.keys["x-seedbed"].find("http"))
+    scenario.entry("options").place = http->place;
   for (const auto& [name, value] : project.made_up_secrets) {
     scenario.entry("options")
         .entry("supervision")

@@ -25,7 +25,4 @@ struct ImageChoice {
 Tree translate(const Project& project, const std::filesystem::path& folder, Warnings& warnings,
                Settings settings = {}, const ImageChoice& images = {});
 
-// The names of the faults that translate() adds, because the project names none.
-std::vector<std::string> default_faults_of(const Project& project);
-
 }  // namespace seedbed::compose_file

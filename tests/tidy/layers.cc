@@ -49,8 +49,8 @@ std::vector<Layer> layers_of_sim() {
        {"fmt/", "google/protobuf/"}},
       // What a scenario says about its programs. The loader and the command line read it too.
       {"sim/programs/plan/",
-       {"sim/core/", "sim/run/", "sim/child/program_rules.h", "sim/image/image_name.h",
-        "sim/programs/supervision.pb.h"},
+       {"sim/core/", "sim/run/", "sim/child/program_rules.h", "sim/child/quoted_word.h",
+        "sim/image/image_name.h", "sim/programs/supervision.pb.h"},
        {"fmt/", "sys/resource.h"}},
       // Runs the programs of users, for any protocol.
       {"sim/programs/",

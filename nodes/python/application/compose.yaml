@@ -21,12 +21,15 @@ volumes:
   db:
 
 x-seedbed:
-  clients:
-    customer: {command: python3 customer.py, count: 2}
-  workload: {vary: true, operations: 60, keys: 4, final_operations: 1}
+  http:
+    service: api:8000
+    model: counter
+    write: 'POST /{key} {"id": "{unique}", "amount": {value}}'
+    read: GET /{key}
+    idempotent: true
+  workload: {operations: 30}
   never_logged: [Traceback]
   no_rows:
     booked once: SELECT id, count(*) FROM deposits GROUP BY id HAVING count(*) > 1
-  checkers: [python3 check.py]
   # Fixed variables and paths, so that a seed is the same run on each machine.
   options: {supervision: {closed_environment: true}}

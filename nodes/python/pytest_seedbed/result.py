@@ -43,6 +43,8 @@ def reservations_of(result: Mapping[str, Any]) -> list[str]:
         for control in hunt.get("controls", [])
         if control["outcome"] in labels and control["control"] != "calm"
     ]
+    lines += ["no chance: " + "; ".join(evidence["no_chance"])
+              for evidence in hunt.get("evidence", []) if evidence.get("no_chance")]
     doubts = [doubt for evidence in hunt.get("evidence", []) for doubt in evidence["doubts"]]
     return lines + [f"doubt: {doubt}" for doubt in doubts]
 

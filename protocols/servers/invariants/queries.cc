@@ -75,8 +75,9 @@ wire::QueryAnswer ask(programs::Machine& server, int index) {
   if (programs::await_certain_membership(server))
     answer = answer_of(*run_sql_client(server, query, script_of_query(query.sql())));
   answer.set_query(index);
-  answer.set_is_asked_again(!answer.row().empty() &&
-                            server.shared().looks->may_look_again(healing_of(server)));
+  answer.set_is_asked_again(
+      !answer.row().empty() && server.shared().looks->may_look_again(healing_of(server)) &&
+      !(server.rules().spaces_queries && server.shared().looks->has_wrong_history()));
   server.env().probe(answer);
   return answer;
 }
@@ -99,7 +100,12 @@ bool ask_until_answered(programs::Machine& server, std::vector<int> open) {
       return answer.failure().empty();
     });
     if (open.empty()) return has_rows;
-    server.env().sleep(server.shared().looks->pause_after(healing_of(server), pause));
+    const programs::LateLooks& looks = *server.shared().looks;
+    const bool all_have_rows =
+        std::ranges::all_of(open, [&](int one) { return late.contains(one); });
+    server.env().sleep(all_have_rows && server.rules().spaces_queries
+                           ? looks.long_pause_after(healing_of(server))
+                           : looks.pause_after(healing_of(server), pause));
   }
 }
 

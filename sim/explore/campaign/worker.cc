@@ -21,6 +21,7 @@
 #include "sim/explore/campaign/check_counts.h"
 #include "sim/explore/campaign/extremes_watch.h"
 #include "sim/explore/campaign/reports.h"
+#include "sim/explore/controls.pb.h"
 #include "sim/explore/expectation.h"
 #include "sim/explore/explorers/explorer.h"
 #include "sim/explore/last_words.h"
@@ -124,10 +125,20 @@ class Jobs {
     if (explorer == nullptr) {
       explorer =
           std::make_unique<Explorer>(runner_, options_.scenarios[job.scenario], options_.explorer);
+      if (!options_.kept.empty()) tell_of_calm_run(options_.kept[job.scenario], *explorer);
     }
     const Trial& trial = explorer->plan(job.seed);
     report.set_strategy(static_cast<uint32_t>(trial.strategy));
     if (trial.strategy != Strategy::kUniform) report.set_trial(announcement_of(trial));
+  }
+
+  void tell_of_calm_run(const Kept& kept, Explorer& explorer) const {
+    for (const std::string& bytes : kept.controls) {
+      explore::ControlRecord record;
+      if (record.ParseFromString(bytes) && record.seed() == options_.first_seed &&
+          !record.moment().empty())
+        explorer.learn_from(record);
+    }
   }
 
   // Servers, workload and expectations may differ from seed to seed.

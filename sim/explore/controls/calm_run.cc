@@ -4,11 +4,15 @@
 
 #include "sim/core/check.h"
 #include "sim/explore/campaign/check_counts.h"
+#include "sim/explore/controls/control_runs.h"
 #include "sim/explore/expectation.h"
+#include "sim/explore/explorers/aimed_cuts.h"
+#include "sim/explore/explorers/risk_survey.h"
 #include "sim/explore/reproducer/replay/byte_comparison.h"
 #include "sim/explore/reproducer/replay/limit_endings.h"
 #include "sim/explore/reproducer/reproducer.h"
 #include "sim/explore/stored_diagnosis.h"
+#include "sim/run/defaults.h"
 #include "sim/run/plan/subject.h"
 
 namespace seedbed {
@@ -47,6 +51,20 @@ bool fails_alike_without_faults(const RunResult& ordinary, const RunResult& calm
          shape_of_faults(ordinary.faults).empty();
 }
 
+bool has_certain_fault(const Scenario& scenario) {
+  return std::ranges::any_of(scenario.data.faults().dose(), [](const run::Dose& dose) {
+    return dose.odds_percent() == 100 && VALUE_OR_DEFAULT(dose, slots) > 0;
+  });
+}
+
+RunResult run_surveyed(Runner& runner, Reproducer calm, explore::ControlRecord& record) {
+  RiskSurvey survey(calm.scenario);
+  calm.scenario = survey.watched();
+  RunResult result = replay(runner, calm, {.watchers = {&survey}});
+  for (explore::RiskyMoment& moment : survey.moments()) *record.add_moment() = std::move(moment);
+  return result;
+}
+
 }  // namespace
 
 bool needs_calm_run(const Scenario& scenario) {
@@ -54,41 +72,52 @@ bool needs_calm_run(const Scenario& scenario) {
          scenario.mutant.empty() && is_expected(scenario, Verdict::kPass);
 }
 
-explore::ControlRecord run_calmly(Runner& runner, const Scenario& scenario, uint64_t seed,
-                                  const std::string& revision,
-                                  const std::function<void()>& before_run) {
+explore::ControlRecord run_calmly(Runner& runner, const Scenario& scenario,
+                                  const CalmRunOptions& options) {
+  const uint64_t seed = options.seed;
   explore::ControlRecord record;
   record.set_seed(seed);
   const auto counted = [&](const auto& run) {
-    before_run();
+    options.before_run();
     record.set_runs(record.runs() + 1);
     const RunResult result = run();
     if (lies_with_host(result.diagnosis.cause)) record.set_is_transient(true);
     return result;
   };
-  Reproducer calm{.scenario = resolve(scenario, seed), .seed = seed};  // its script is empty
-  const RunResult result = counted([&] { return replay(runner, calm); });
+  const bool surveys = options.surveys && subject_of(scenario).shares_starts;
+  Reproducer calm{.scenario = surveys ? scenario_of_cuts(scenario, seed) : resolve(scenario, seed),
+                  .seed = seed};  // its script is empty
+  const RunResult result = counted([&] {
+    if (surveys) return run_surveyed(runner, calm, record);
+    if (options.controls != nullptr && options.controls->shares_setup_with(seed))
+      return options.controls->calm();
+    return replay(runner, calm);
+  });
   if (result.verdict == Verdict::kPass) {
     record.set_outcome(explore::ControlRecord::PASSED);
     return record;
   }
   record.set_cause(result.reason);
   if (record.is_transient() || !fails_every_seed(calm.scenario, result)) return record;
-  note_result(calm, result, revision);
-  note_output(calm, result);
-  calm.origin.hash = hash_of_scenario(scenario);
-
   // If the programs fail before the seed's first fault, then the seed is all that a user needs.
-  const RunResult ordinary = counted([&] { return runner.run(scenario, seed); });
-  if (fails_alike_without_faults(ordinary, result)) {
-    *record.mutable_failure() = report_of_calm_failure(ordinary);
-  } else if (exceeded_a_limit(result) ||
-             counted([&] { return replay(runner, calm); }).trace_hash == result.trace_hash) {
-    *record.mutable_failure() = report_of_calm_failure(result);
+  if (result.run_end != RunEnd::kCompleted || !has_certain_fault(calm.scenario)) {
+    const RunResult ordinary = counted([&] { return runner.run(scenario, seed); });
+    if (fails_alike_without_faults(ordinary, result))
+      *record.mutable_failure() = report_of_calm_failure(ordinary);
+  }
+  if (!record.has_failure()) {
+    const RunResult again =
+        exceeded_a_limit(result) ? result : counted([&] { return replay(runner, calm); });
+    if (again.trace_hash != result.trace_hash) {
+      // The hunt runs its first seed twice, and shows where the runs part.
+      record.set_cause("two runs without faults differ");
+      return record;
+    }
+    note_result(calm, again, options.revision);
+    note_output(calm, again);
+    calm.origin.hash = hash_of_scenario(scenario);
+    *record.mutable_failure() = report_of_calm_failure(again);
     record.mutable_failure()->set_reproducer(to_text(calm));
-  } else {  // the hunt runs its first seed twice, and shows where the runs part
-    record.set_cause("two runs without faults differ");
-    return record;
   }
   record.set_outcome(explore::ControlRecord::FAILED);
   return record;

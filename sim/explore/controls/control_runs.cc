@@ -146,7 +146,7 @@ class MissedRollbacks {
     }
   }
 
-  bool may_be_claimed() const { return writes_ > 0 && is_stored_; }
+  bool may_be_claimed() const { return writes_ > 0 && (is_stored_ || data_.expect().durable()); }
 
   void conclude(ControlRecord& record) const {
     if (may_be_claimed() && unnoticed_runs_ >= kUnnoticedRunsForGap) return blame(record);
@@ -156,8 +156,16 @@ class MissedRollbacks {
       return;
     }
     record.set_outcome(ControlRecord::NOT_CLAIMED);
-    record.set_cause(writes_ == 0 ? "the clients record no writes that a model knows"
-                     : !is_stored_
+    if (data_.expect().durable() && writes_ == 0) {
+      record.set_outcome(ControlRecord::UNNOTICED);
+      record.set_cause(
+          "expect.durable is set, but no client recorded a write, and no check noticed that the "
+          "disks of all servers went back");
+      return record.set_remedy("Record each write, and read it back in the final turn");
+    }
+    record.set_cause(writes_ == 0 ? "the clients record no writes that a model knows; if theirs "
+                                    "are durable, add expect { durable: true }"
+                     : !may_be_claimed()
                          ? "the servers that faults can strike keep nothing on their disks"
                          : "the consistency of `history`, or a documented loss, allows it");
   }
@@ -254,6 +262,18 @@ RunResult ControlRuns::run(FaultPlan faults, ControlRecord& record) {
   return result;
 }
 
+bool ControlRuns::shares_setup_with(uint64_t seed) const {
+  return seed == kFirstControlSeed && needs_controls(scenario_) &&
+         subject_of(scenario_).shares_starts && counts_from_setup(scenario_.data) &&
+         !scenario_.data.workload().vary() && nodes_in_roles(scenario_.data, /*clients=*/true) > 0;
+}
+
+RunResult ControlRuns::calm() {
+  use_seed(kFirstControlSeed);
+  ControlRecord unused;
+  return run({}, unused);
+}
+
 ControlRecord ControlRuns::rollback() {
   if (declares_gap(scenario_.data, Gap::Kind::kUnnoticedRollback) ||
       declares_gap(scenario_.data, Gap::Kind::kNeverRead))
@@ -262,7 +282,7 @@ ControlRecord ControlRuns::rollback() {
   std::set<std::string> roles;
   for (uint64_t i = 0; i < kSeedsAskedForFaults; ++i)
     roles.merge(roles_at_risk(resolve(scenario_, kFirstControlSeed + i).data));
-  if (roles.empty()) {
+  if (roles.empty() && !scenario_.data.expect().durable()) {
     record.set_outcome(ControlRecord::NOT_CLAIMED);
     record.set_cause("no fault of the scenario ends a server or damages its disk");
     return record;

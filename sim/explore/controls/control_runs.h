@@ -26,6 +26,11 @@ class ControlRuns {
   ControlRuns(Runner& runner, const Scenario& scenario, std::function<void()> before_run)
       : scenario_(scenario), before_run_(std::move(before_run)), brancher_(runner) {}
 
+  // True if the calm run of `seed` begins as the controls do.
+  bool shares_setup_with(uint64_t seed) const;
+  // Blocks. That calm run, from the snapshot that the controls then use too.
+  RunResult calm();
+
   // Blocks. All servers go back together to an earlier state of their disks.
   explore::ControlRecord rollback();
   // Blocks. The clients can reach no server. The scenario must have clients.

@@ -49,12 +49,16 @@ void serve_controls(const CampaignOptions& options, const MessageSocket& parent)
     if (std::exchange(scenario_of_runs, &scenario) != &scenario)
       runs.emplace(runner, scenario, before_run);
     const std::chrono::nanoseconds before = own_tree_processor_time();
-    ControlRecord record =
-        control == ControlRecord::CALM
-            ? run_calmly(runner, scenario, options.first_seed, options.revision, before_run)
-        : control == ControlRecord::ROLLBACK ? runs->rollback()
-        : control == ControlRecord::OUTAGE   ? runs->outage()
-                                             : runs->forgery();
+    ControlRecord record = control == ControlRecord::CALM
+                               ? run_calmly(runner, scenario,
+                                            {.seed = options.first_seed,
+                                             .revision = options.revision,
+                                             .before_run = before_run,
+                                             .surveys = options.explorer == Strategy::kAuto,
+                                             .controls = &*runs})
+                           : control == ControlRecord::ROLLBACK ? runs->rollback()
+                           : control == ControlRecord::OUTAGE   ? runs->outage()
+                                                                : runs->forgery();
     reap_orphans();
     const std::chrono::nanoseconds spent = std::max(own_tree_processor_time(), before) - before;
     record.set_core_ns(static_cast<uint64_t>(spent.count()));
@@ -146,6 +150,10 @@ CampaignResult HuntControls::run_seeds(const RunSource& source) const {
   uint64_t added_runs = 0;
   uint64_t seeds_left_out = 0;
   for (size_t i = 0; i < records_.size(); ++i) {
+    if (!records_[i].empty() && !records_[i].front().moment().empty()) {  // for the explorers
+      options.kept.resize(records_.size());
+      options.kept[i].controls = {records_[i].front().SerializeAsString()};
+    }
     if (records_[i].empty() || records_[i].front().outcome() != ControlRecord::FAILED) continue;
     ++failed;
     options.kept.resize(records_.size());

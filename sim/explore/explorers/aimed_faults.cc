@@ -28,14 +28,14 @@ run::Dose with_shorter_faults(run::Dose dose) {
   return dose;
 }
 
+}  // namespace
+
 void set_odds(std::string_view site, int64_t permille, run::FaultDraws& draws) {
   run::Focus& focus = *draws.add_focus();
   focus.set_site(std::string(site));
   focus.set_scopes_percent(100);
   focus.set_odds_permille(permille);
 }
-
-}  // namespace
 
 bool can_aim(const run::Dose& dose) {
   return VALUE_OR_DEFAULT(dose, slots) > 0 && VALUE_OR_DEFAULT(dose, odds_percent) > 0 &&
@@ -61,6 +61,8 @@ void AimedFaults::add_rule(const run::Dose& dose, int32_t faults, run::FaultDraw
 
 void AimedFaults::add_to_doses(run::FaultDraws& draws) {
   for (const run::Dose& dose : draws.dose()) {
+    // One certain restart of all servers is dear enough.
+    if (find_fault(dose.fault())->aim == Aim::kAllServers && dose.odds_percent() == 100) continue;
     if (can_aim(dose)) add_rule(dose, count_of(dose, causes_restarts(dose) ? 2 : 5), draws);
   }
 }

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstdint>
+#include <string_view>
 
 #include "sim/explore/explorers/dice.h"
 #include "sim/run/scenario.h"
@@ -17,6 +18,9 @@ struct RequestLoad {
   int64_t requests = 0;
   uint32_t steps = 0;  // of all servers, during one of the longer requests
 };
+
+// For the sites whose names begin with `site`. An earlier call goes first.
+void set_odds(std::string_view site, int64_t permille, run::FaultDraws& draws);
 
 // False for a dose without faults, or with permanent ones.
 bool can_aim(const run::Dose& dose);

@@ -4,6 +4,7 @@
 #include <string>
 #include <utility>
 
+#include "sim/explore/explorers/aimed_cuts.h"
 #include "sim/explore/explorers/confirmation.h"
 #include "sim/explore/explorers/coverage.h"
 #include "sim/explore/explorers/planner.h"
@@ -79,8 +80,14 @@ class Explorer::State {
       shared_start_.emplace(scenario, runner, brancher_);
   }
 
+  void learn_from(const explore::ControlRecord& calm) {
+    if (shared_start_) cuts_.emplace(scenario_, calm, runner_, brancher_);
+  }
+
   const Trial& plan(uint64_t seed) {
     seed_ = seed;
+    cut_ = cuts_ ? cuts_->plan(seed) : std::nullopt;
+    if (cut_) return *(trial_ = std::make_shared<const Trial>(*cut_));
     // Only `mutate` can follow near misses, so servers that record them give it every other trial.
     shares_start_ = shared_start_ && (!shared_start_->has_near_misses() || !shares_start_);
     trial_ = std::make_shared<const Trial>(shares_start_ ? shared_start_->plan(seed)
@@ -89,6 +96,7 @@ class Explorer::State {
   }
 
   TrialResult run() {
+    if (cut_) return with_obstacle(account_unwatched(cuts_->run(*cut_)));
     if (shares_start_) return with_obstacle(account_unwatched(shared_start_->run(*trial_)));
     if (trial_->strategy == Strategy::kUniform)
       return account_unwatched({.result = runner_.run(scenario_, seed_)});
@@ -161,6 +169,8 @@ class Explorer::State {
   TimeShares shares_;
   Confirmation confirmation_;
   std::optional<SharedStart> shared_start_;
+  std::optional<AimedCuts> cuts_;
+  std::optional<Trial> cut_;  // if one was planned last
   std::shared_ptr<const Trial> trial_;
   uint64_t seed_ = 0;  // of that trial
   bool shares_start_ = false;
@@ -170,6 +180,7 @@ Explorer::Explorer(Runner& runner, const Scenario& scenario, Strategy strategy)
     : state_(std::make_unique<State>(runner, scenario, strategy)) {}
 Explorer::~Explorer() = default;
 
+void Explorer::learn_from(const explore::ControlRecord& calm) { state_->learn_from(calm); }
 const Trial& Explorer::plan(uint64_t seed) { return state_->plan(seed); }
 TrialResult Explorer::run() { return state_->run(); }
 

@@ -20,6 +20,10 @@
 
 namespace seedbed {
 
+namespace explore {
+class ControlRecord;
+}
+
 enum class Strategy : uint8_t {
   kUniform,      // each seed draws its own faults
   kDense,        // the same, with several times as many faults
@@ -69,6 +73,8 @@ class Explorer {
   Explorer(const Explorer&) = delete;
   Explorer& operator=(const Explorer&) = delete;
 
+  // Internal. Lets `auto` cut the power at the moments that the calm run has shown.
+  void learn_from(const explore::ControlRecord& calm);
   // Chooses the next trial without running anything. The result is valid until the next call.
   const Trial& plan(uint64_t seed);
   // Runs the trial that was planned last. A finding has no revision yet.

@@ -7,8 +7,12 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
+#include <string>
 #include <utility>
+#include <vector>
 
+#include "sim/core/event.h"
 #include "sim/guest/data/storage.h"
 
 namespace seedbed::guest {
@@ -21,10 +25,22 @@ struct DiskCaller {
   FileOperation::Kind operation{};
 };
 
+// A write or a change of a name that a power cut could still undo.
+struct UnsyncedChange {
+  NodeId disk{};           // the node of its event disk_submit
+  uint64_t operation = 0;  // the id of that event
+  Time made{};
+  std::string path;
+  std::string bytes;  // of a write, or its last ones
+};
+
 class DiskCallers {
  public:
   // The caller of the operation that is being submitted. It has no stack unless it is a program.
   DiskCaller take() { return std::exchange(submitted_, {}); }
+
+  // If present, it gets the latest such changes of a node right before each `send` with data.
+  std::optional<std::vector<UnsyncedChange>> unsynced;
 
   // --- For the supervisor. Without an object, these return 0 and do nothing. ---
 

@@ -35,4 +35,9 @@ Duration LateLooks::pause_after(Time healing, Duration at_least) const {
   return std::max(at_least, std::min(waited / kGrowth, patience_ - waited));
 }
 
+Duration LateLooks::long_pause_after(Time healing) const {
+  const Duration waited = scheduler_->now() - healing;
+  return std::max<Duration>(1s, std::min<Duration>(2 * waited + 5s, patience_ - waited));
+}
+
 }  // namespace seedbed::programs

@@ -39,10 +39,14 @@ class LateLooks {
   bool may_look_again(Time healing) const;
   // The last pause ends with the patience.
   Duration pause_after(Time healing, Duration at_least = std::chrono::seconds(1)) const;
+  // The same for looks that start a program. Ten minutes take about five.
+  Duration long_pause_after(Time healing) const;
 
   // Set by the check of the history. True if the latest final turns of `client` lack an item that
   // may still arrive, and have only read.
   std::function<bool(NodeId client)> awaits_items = [](NodeId) { return false; };
+  // Likewise. True if the history has a violation that no later operation can mend.
+  std::function<bool()> has_wrong_history = [] { return false; };
 
  private:
   const Setup& setup_;

@@ -7,11 +7,9 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/fault/catalogue.h"
 #include "sim/programs/checks/contacts.h"
 #include "sim/programs/records/values.h"
 #include "sim/run/gaps/gaps.h"
-#include "sim/run/plan/phases.h"
 #include "sim/run/roles/program_roles.h"
 
 namespace seedbed::programs {
@@ -22,22 +20,15 @@ constexpr size_t kEnoughOperations = 8;
 
 class DoubtFinder {
  public:
-  DoubtFinder(const RecordsView& run, Duration origin, std::map<std::string, uint64_t>& signs)
+  DoubtFinder(const RecordsView& run, std::map<std::string, uint64_t>& signs)
       : run_(run),
         setup_(run.setup()),
         data_(*setup_.scenario),
         contacts_(*setup_.views->get<Contacts>(setup_)),
-        origin_(origin),
-        signs_(signs) {
-    for (const run::Dose& dose : data_.faults().dose()) {
-      if (!dose.has_slots() || dose.slots() > 0) doses_.push_back(&dose);
-    }
-  }
+        signs_(signs) {}
 
   void find() {
     signs_[gap_sign(GapSign::kDoubtedRun, "")] = 1;
-    doubt_syncs();
-    doubt_idle_clients();
     doubt_replicas();
     doubt_values();
     doubt_results();
@@ -45,40 +36,6 @@ class DoubtFinder {
 
  private:
   void add(const std::string& sentence) { signs_[gap_sign(GapSign::kDoubt, sentence)] = 1; }
-
-  bool has_dose(const auto& holds) const {
-    return std::ranges::any_of(doses_, [&](const run::Dose* dose) { return holds(*dose); });
-  }
-
-  void doubt_syncs() {
-    const auto leaves_cache = [](const run::Dose& dose) {
-      const FaultKind kind = find_fault(dose.fault())->kind;
-      return kind == FaultKind::kKill || kind == FaultKind::kGracefulStop ||
-             kind == FaultKind::kRollingRestart;
-    };
-    const auto cuts_power = [&](const run::Dose& dose) {
-      const FaultInfo& fault = *find_fault(dose.fault());
-      return takes_servers(fault.cost) && fault.kind != FaultKind::kPause && !leaves_cache(dose);
-    };
-    const auto stores = [&](const run::Role& role) {
-      return signs_.contains(gap_sign(GapSign::kStoredBy, role.name()));
-    };
-    if (has_dose(leaves_cache) && !has_dose(cuts_power) &&
-        std::ranges::any_of(data_.role(), stores))
-      add("no fault cuts the power, so a missing sync cannot show; `crash` does");
-  }
-
-  void doubt_idle_clients() {
-    if (doses_.empty() || run_.operations.empty()) return;
-    const Time begin = kStart + origin_ + faults_begin(data_);
-    const Time end = kStart + origin_ + faults_end(data_);
-    const bool works_meanwhile =
-        std::ranges::any_of(run_.operations, [&](const RecordedOperation& operation) {
-          return operation.invoked.time < end &&
-                 (!operation.ended || operation.ended->time >= begin);
-        });
-    if (!works_meanwhile) add("the clients are idle from the beginning of the faults to their end");
-  }
 
   bool has_exchanged(NodeId from, NodeId to) const {
     const auto link = contacts_.links().find({from, to});
@@ -88,10 +45,8 @@ class DoubtFinder {
   void doubt_replicas() {
     std::set<std::string> used_roles;
     std::vector<NodeId> unused;
-    bool servers_talk = false;
     for (const NodeId server : setup_.servers) {
       const auto asks = [&](NodeId other) { return has_exchanged(other, server); };
-      servers_talk |= std::ranges::any_of(setup_.servers, asks);
       if (std::ranges::any_of(setup_.clients, asks)) {
         used_roles.insert(run_.role(server));
       } else {
@@ -103,13 +58,6 @@ class DoubtFinder {
         add(fmt::format("no client asked {}, so its answers were not checked",
                         run_.name_with_role(server)));
     }
-    const auto spares_servers = [&](const run::Dose* dose) {
-      return std::ranges::any_of(data_.role(), [&](const run::Role& role) {
-        return role.client() && (role.name() == dose->peer() || role.name() == dose->role());
-      });
-    };
-    if (servers_talk && !doses_.empty() && std::ranges::all_of(doses_, spares_servers))
-      add("the servers talk to each other, but every dose is aimed at clients or their links");
   }
 
   void doubt_values() {
@@ -150,15 +98,13 @@ class DoubtFinder {
   const Setup& setup_;
   const run::Scenario& data_;
   const Contacts& contacts_;
-  Duration origin_;
   std::map<std::string, uint64_t>& signs_;
-  std::vector<const run::Dose*> doses_;
 };
 
 }  // namespace
 
-void add_doubts(const RecordsView& run, Duration origin, std::map<std::string, uint64_t>& signs) {
-  if (has_own_workload(*run.setup().scenario)) DoubtFinder(run, origin, signs).find();
+void add_doubts(const RecordsView& run, std::map<std::string, uint64_t>& signs) {
+  if (has_own_workload(*run.setup().scenario)) DoubtFinder(run, signs).find();
 }
 
 }  // namespace seedbed::programs

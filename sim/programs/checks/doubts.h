@@ -10,8 +10,7 @@
 
 namespace seedbed::programs {
 
-// Call it after the last event, when `signs` has those of WriteSigns. The times of the faults count
-// from `origin`.
-void add_doubts(const RecordsView& run, Duration origin, std::map<std::string, uint64_t>& signs);
+// Call it after the last event.
+void add_doubts(const RecordsView& run, std::map<std::string, uint64_t>& signs);
 
 }  // namespace seedbed::programs

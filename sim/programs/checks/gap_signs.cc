@@ -8,6 +8,7 @@
 #include "sim/programs/checks/doubts.h"
 #include "sim/programs/checks/evidence_signs.h"
 #include "sim/programs/checks/records_view.h"
+#include "sim/programs/checks/situations.h"
 #include "sim/programs/checks/skipped_turns.h"
 #include "sim/programs/checks/write_signs.h"
 #include "sim/programs/node/world_port.h"
@@ -48,6 +49,7 @@ class GapSigns final : public RecordsCheck {
     RecordsCheck::on_event(event);
     writes_.on_event(event);
     evidence_.on_event(event);
+    situations_.on_event(event);
     if (event.kind == EventKind::kCrash && event.bytes != kProcessKilled)
       last_power_cut_[event.node] = event.id;
     if (event.kind != EventKind::kChoice) return;
@@ -82,7 +84,8 @@ class GapSigns final : public RecordsCheck {
     }
     count_turns();
     writes_.add_to(signs_);
-    add_doubts(run(), writes_.origin(), signs_);
+    situations_.add_to(signs_);
+    add_doubts(run(), signs_);
     signs_.merge(evidence_.finish());
     for (const RecordedObservation& observation : run().observations) {
       if (observation.name == kOmittedOperation)
@@ -121,6 +124,7 @@ class GapSigns final : public RecordsCheck {
   GapSign outside_data_;
   SkippedTurns turns_;
   WriteSigns writes_{run()};
+  Situations situations_{run()};
   EvidenceSigns evidence_;
   std::map<NodeId, uint64_t> last_power_cut_;  // the incarnation that it ended
   std::map<std::string, std::string> files_;   // by reader

@@ -68,10 +68,17 @@ HistoryReading read_jepsen_lines(const std::vector<JepsenLine>& lines) {
 
 bool is_job_queue(const HistoryPart& part) { return part.settings.model() == "job-queue"; }
 
-// An audit that was repeated has only shown that a job was late.
+bool is_eventual_value(const HistoryPart& part) {
+  return part.settings.consistency() == kEventual && part.settings.model() != "set";
+}
+
+// An audit that was repeated has only shown that a job was late. Of an eventual value, only the
+// last reads must be right.
 std::vector<const RecordedOperation*> binding_operations(const HistoryPart& part) {
   std::vector<const RecordedOperation*> operations = part.operations;
   std::erase_if(operations, [&](const RecordedOperation* operation) {
+    if (is_eventual_value(part) && (operation->function == kRead || operation->function == kGet))
+      return !operation->is_final || operation->is_superseded;
     return is_job_queue(part) && operation->is_superseded && operation->function == "audit";
   });
   return operations;
@@ -86,7 +93,8 @@ std::optional<SetItems> items_of(const RecordsView& run, const HistoryPart& part
 // A new item could make the system deliver an old one, so such final turns are not repeated.
 bool adds_in_final_turns(const HistoryPart& part) {
   return std::ranges::any_of(part.operations, [](const RecordedOperation* operation) {
-    return operation->is_final && (operation->function == "add" || operation->function == "submit");
+    return operation->is_final && (operation->function == "add" || operation->function == kWrite ||
+                                   operation->function == "submit");
   });
 }
 
@@ -111,7 +119,8 @@ class ModelCheck final : public RecordsCheck {
 
   void finish() override {
     if (lines_.empty()) return;
-    if (settings_.consistency() == kEventual) return judge_eventual_set();
+    if (settings_.consistency() == kEventual && !is_eventual_value(part_))
+      return judge_eventual_set();
     HistoryReading reading = read_jepsen_lines(lines_);
     if (!reading.history) return refuse_history(reading.findings);
     if (const ServiceModel* service = find_service_model(settings_.model()))
@@ -133,7 +142,15 @@ class ModelCheck final : public RecordsCheck {
     evaluated(outcome.operations);
     if (outcome.status == CheckStatus::kViolation && names_item()) return;
     if (outcome.status != CheckStatus::kPass)
-      report(outcome.status, outcome.message, outcome.facts, outcome.contrast);
+      return report(outcome.status,
+                    outcome.message + (is_eventual_value(part_) ? mention_of_looks() : ""),
+                    outcome.facts, outcome.contrast);
+    const auto is_last_answer = [](const RecordedOperation* one) {
+      return one->is_final && !one->is_superseded && one->outcome == Outcome::kOk;
+    };
+    if (is_eventual_value(part_) && std::ranges::none_of(part_.operations, is_last_answer))
+      conclude(CheckStatus::kInconclusive,
+               "no read of a final turn ended ok, so a lost write could not show");
   }
 
  private:
@@ -328,6 +345,10 @@ class AllModelsCheck final : public RecordsCheck {
       const auto awaits = [&](const HistoryPart& part) { return awaits_items(part, client); };
       return std::ranges::any_of(split(), awaits);
     };
+    setup.views->get<LateLooks>(setup)->has_wrong_history = [this] {
+      return std::ranges::any_of(split(),
+                                 [&](const HistoryPart& part) { return is_wrong_for_good(part); });
+    };
   }
 
   void finish() override {
@@ -357,12 +378,20 @@ class AllModelsCheck final : public RecordsCheck {
   const run::HistoryCheck& settings() const { return run().setup().scenario->history(); }
   std::vector<HistoryPart> split() const { return split_history(settings(), run().operations); }
 
+  bool is_wrong_for_good(const HistoryPart& part) const {
+    if (part.check != "Linearizable") return false;
+    ModelCheck check(run().setup(), part);
+    check.finish();
+    return check.result().status == CheckStatus::kViolation;
+  }
+
   bool awaits_items(const HistoryPart& part, NodeId client) const {
     if (adds_in_final_turns(part)) return false;
-    if (is_job_queue(part)) {
+    if (is_job_queue(part) || is_eventual_value(part)) {
       ModelCheck check(run().setup(), part);
       check.finish();
-      return check.awaits_job();
+      return is_job_queue(part) ? check.awaits_job()
+                                : check.result().status == CheckStatus::kViolation;
     }
     const std::optional<SetItems> items = items_of(run(), part);
     if (!items || !items->lacks_items(client)) return false;

@@ -51,7 +51,8 @@ std::string_view check_name(const HistoryPart& part) {
   const run::HistoryCheck& settings = part.settings;
   if (const ServiceModel* service = find_service_model(settings.model())) return service->check;
   if (settings.consistency() == kSequential) return "Sequential";
-  if (settings.consistency() == kEventual) return "EventualSet";
+  if (settings.consistency() == kEventual)
+    return settings.model() == "set" ? "EventualSet" : "EventualValue";
   if (settings.consistency() == kLinearizable || !settings.model().empty()) return "Linearizable";
   const bool has_transactions =
       std::any_of(part.operations.begin(), part.operations.end(),
@@ -80,9 +81,11 @@ std::optional<Objection> objection_to_main_model(const run::HistoryCheck& settin
   if (consistency.empty() || consistency == kLinearizable || consistency == kSequential)
     return std::nullopt;
   if (consistency == kEventual) {
+    if (settings.model() == "register" || settings.model() == "counter") return std::nullopt;
     if (settings.model() == "set" && !settings.has_initial()) return std::nullopt;
     return Objection{"history.consistency",
-                     "history.consistency: 'eventual' needs the model \"set\", without `initial`"};
+                     "history.consistency: 'eventual' needs the model \"set\", without `initial`, "
+                     "or else \"register\" or \"counter\""};
   }
   if (find_level(consistency) == nullptr) {
     return Objection{

@@ -11,7 +11,7 @@ namespace seedbed::programs {
 
 inline constexpr std::string_view kLinearizable = "linearizable";
 inline constexpr std::string_view kSequential = "sequential";
-inline constexpr std::string_view kEventual = "eventual";  // only of the model "set"
+inline constexpr std::string_view kEventual = "eventual";  // of sets, registers and counters
 inline constexpr std::string_view kIsolationCheck = "Isolated";
 
 // The operations that one check judges.

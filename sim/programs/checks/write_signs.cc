@@ -56,6 +56,10 @@ std::vector<KeyAccess> accesses_of(const RecordedOperation& operation, const run
   const bool replaces = is_among(kReplacingFunctions, function) && !is_mismatch;
   const bool writes = replaces || is_among(kAddingFunctions, function) ||
                       (function == kTransfer && data.history().model() == "accounts");
+  // With a stated promise, any function of the user's own may write, and may read by its result.
+  if (!writes && data.expect().durable() && !data.has_history() && function != kRead &&
+      function != kGet)
+    return {{.key = operation.key, .reads = operation.result.has_value(), .writes = true}};
   // A user's checker may judge the answer to any operation.
   const bool has_answer = !data.checker().empty() && operation.outcome == Outcome::kOk &&
                           !operation.result.value_or("").empty() &&

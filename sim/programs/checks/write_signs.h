@@ -24,7 +24,6 @@ class WriteSigns {
   void on_event(const TraceEvent& event);
   // Call it after the last event.
   void add_to(std::map<std::string, uint64_t>& signs) const;
-  Duration origin() const { return origin_; }
 
  private:
   void count_cut_off(std::map<std::string, uint64_t>& signs) const;

@@ -219,6 +219,7 @@ void FileSystem::record(const FilePtr& file, Change change) {
     dirty_[file->number] = file;
     schedule_write_back();
   }
+  change.made = scheduler().now();
   file->changes.push_back(std::move(change));
 }
 

@@ -58,6 +58,10 @@ class FileSystem final : public DiskVolume, public guest::Storage, private Actio
   // Drops the pages of the file that have no unsynced change. The disk serves their next read.
   static void evict(guest::CachedFile& cached);
 
+  // A program is about to send data to that node. It changes nothing about the run, and serves the
+  // log of losses and guest::DiskCallers.
+  void note_answer(const std::string& to);
+
   // A first start lasts from a new or wiped disk until end_first_start(). After this call, a crash
   // during one brings back the initial files. If other nodes may know what the node has stored,
   // that crash loses nothing instead. Returns true, once, for each such return and each wipe.
@@ -106,6 +110,7 @@ class FileSystem final : public DiskVolume, public guest::Storage, private Actio
     Destination destination = Destination::kHome;
     bool allocates = false;    // a write that needed a new block
     std::string victims = {};  // the pattern of the files that it may hit elsewhere; empty: all
+    Time made = {};
 
     bool is_write() const { return begin < end; }
     bool appends() const { return is_write() && size_after > size_before; }
@@ -133,6 +138,7 @@ class FileSystem final : public DiskVolume, public guest::Storage, private Actio
     std::set<uint64_t> directories;  // the numbers of those whose entries change
     bool replaces = false;           // `to` named another file
     bool is_synced = false;          // it is durable as soon as its directory has a durable name
+    Time made = {};
   };
   struct Place {
     FilePtr file;
@@ -233,6 +239,7 @@ class FileSystem final : public DiskVolume, public guest::Storage, private Actio
   FileSystemOptions options_;
   CrashRules rules_;
   NodeId owner_;
+  std::optional<LossLog::Answer> last_answer_;
   int syncs_in_flight_ = 0;
   bool is_eviction_due_ = false;
   OvertakingChange overtaking_;

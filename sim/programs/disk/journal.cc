@@ -48,6 +48,7 @@ Status FileSystem::change_name(NameChange change) {
   if (unlinked != names_.end()) orphans_[unlinked->second->number] = unlinked->second;
   change.replaces = names_.contains(change.to);
   last_change_ = change.operation;
+  change.made = scheduler().now();
   if (change.file->path.empty()) {
     change.file->creation = change.operation;
     orphans_.erase(change.file->number);
@@ -152,7 +153,8 @@ uint64_t FileSystem::survive_names(LossLog& losses) {
   for (const NameChange& change : lost) {
     losses.add_name({.from = change.from,
                      .to = change.to,
-                     .ext4_keeps = change.operation <= committed_on_ext4_});
+                     .ext4_keeps = change.operation <= committed_on_ext4_,
+                     .made = change.made});
   }
   return lost.empty() ? kAllOperations : lost.front().operation;
 }

@@ -28,6 +28,18 @@ std::string describe_loss(const LossLog::Content& lost) {
                      lost.writes == 1 ? "" : "s", lost.bytes.begin, lost.bytes.end - 1, lost.path);
 }
 
+std::string mention_of_answer(Time written, const std::optional<LossLog::Answer>& answer,
+                              const char* unsynced) {
+  if (!answer || answer->sent < written) return "";
+  const auto seconds = [](Time time) {
+    return std::chrono::duration<double>(time - kStart).count();
+  };
+  return fmt::format(
+      ". It was written at {:.3f} s, and the node answered {} at {:.3f} s, before an fsync of the "
+      "{} had saved it",
+      seconds(written), answer->to, seconds(answer->sent), unsynced);
+}
+
 }  // namespace
 
 void LossLog::add_content(const Content& content) {
@@ -40,7 +52,7 @@ void LossLog::add_content(const Content& content) {
   ++last->writes;
 }
 
-void LossLog::emit(Scheduler& scheduler, NodeId node) const {
+void LossLog::emit(Scheduler& scheduler, NodeId node, const std::optional<Answer>& answer) const {
   const auto remark = [&](const std::string& what) {
     world::LogLine line;
     line.set_text(fmt::format("(the power cut lost {})", what));
@@ -53,18 +65,19 @@ void LossLog::emit(Scheduler& scheduler, NodeId node) const {
                              .payload = &line});
   };
   size_t left_out = 0;
-  const auto list = [&](const auto& losses) {
+  const auto list = [&](const auto& losses, const char* unsynced) {
     const size_t shown = std::min(losses.size(), kMaxLossesOfKind);
     left_out += losses.size() - shown;
     for (size_t i = 0; i < shown; ++i) {
       remark(one_line(describe_loss(losses[i]), kMaxLossBytes) +
              (losses[i].ext4_keeps
                   ? "; ext4 would keep that: try --set options.data.file_system=ext4"
-                  : "; ext4 could lose that too"));
+                  : "; ext4 could lose that too") +
+             mention_of_answer(losses[i].made, answer, unsynced));
     }
   };
-  list(names_);
-  list(contents_);
+  list(names_, "folder");
+  list(contents_, "file");
   if (left_out > 0) remark(fmt::format("{} more", left_out));
 }
 

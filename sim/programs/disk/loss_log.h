@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -19,19 +20,27 @@ class LossLog {
     std::string from;  // empty: a new name
     std::string to;    // empty: a removal
     bool ext4_keeps = false;
+    Time made{};
   };
   struct Content {
     std::string path;
     guest::RangeSet::Range bytes;  // empty: the size was set
     uint64_t size = 0;
     bool ext4_keeps = false;
+    Time made{};
     uint64_t writes = 1;
+  };
+
+  // The last data that the node has sent.
+  struct Answer {
+    std::string to;  // "c4"
+    Time sent{};
   };
 
   void add_name(const Name& name) { names_.push_back(name); }
   // Successive writes to a file share a remark.
   void add_content(const Content& content);
-  void emit(Scheduler& scheduler, NodeId node) const;
+  void emit(Scheduler& scheduler, NodeId node, const std::optional<Answer>& answer) const;
 
  private:
   std::vector<Name> names_;

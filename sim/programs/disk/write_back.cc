@@ -269,7 +269,7 @@ void FileSystem::crash() {
   }
   orphans_.clear();
   used_at_most_ = used_blocks();
-  losses.emit(scheduler(), owner_);
+  losses.emit(scheduler(), owner_, last_answer_);
 }
 
 void FileSystem::survive_crash(File& file, uint64_t first_lost_name, LossLog& losses) {
@@ -294,12 +294,12 @@ void FileSystem::survive_crash(File& file, uint64_t first_lost_name, LossLog& lo
     }
     may_grow &= file.durable.size() == change.size_after;
     if (survives) continue;
-    losses.add_content(
-        {.path = file.path,
-         .bytes = {change.begin, change.end},
-         .size = change.size_after,
-         .ext4_keeps =
-             change.operation <= (change.is_write() ? file.saved_on_ext4 : committed_on_ext4_)});
+    losses.add_content({.path = file.path,
+                        .bytes = {change.begin, change.end},
+                        .size = change.size_after,
+                        .ext4_keeps = change.operation <=
+                                      (change.is_write() ? file.saved_on_ext4 : committed_on_ext4_),
+                        .made = change.made});
   }
 }
 

@@ -19,4 +19,10 @@ std::optional<uint32_t> LostReplies::lose(const guest::net::Packet& packet, Node
   return std::nullopt;
 }
 
+size_t LostReplies::arriving_bytes(const guest::net::Packet& packet, uint32_t fault) const {
+  constexpr size_t kEthernetSegmentBytes = 1448;
+  const size_t segments = (packet.bytes.size() - 1) / kEthernetSegmentBytes + 1;
+  return kEthernetSegmentBytes * below(scramble(~faults_->reply_losses.at(fault).bits), segments);
+}
+
 }  // namespace seedbed::programs

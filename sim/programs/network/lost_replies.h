@@ -23,6 +23,9 @@ class LostReplies {
   // If `packet` is a reply to `caller` that gets lost, silences its connection, and returns the id
   // of the fault.
   std::optional<uint32_t> lose(const guest::net::Packet& packet, NodeId caller);
+  // How much of the packet that `fault` has just taken arrives all the same: some of the segments
+  // that it would have on Ethernet, but never all.
+  size_t arriving_bytes(const guest::net::Packet& packet, uint32_t fault) const;
   bool is_in_effect(uint32_t fault) const { return faults_->reply_losses.contains(fault); }
   void end_silence(const guest::net::Packet& packet) { silenced_.erase(packet.connection); }
 

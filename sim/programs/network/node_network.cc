@@ -8,10 +8,12 @@
 #include <string_view>
 #include <utility>
 
+#include "sim/programs/disk/file_system.h"
 #include "sim/programs/network/addresses.h"
 #include "sim/programs/network/messages.h"
 #include "sim/programs/records/program_counts.h"
 #include "sim/programs/records/values.h"
+#include "sim/run/plan/nodes.h"
 
 namespace seedbed::programs {
 namespace {
@@ -63,6 +65,7 @@ NodeNetwork::NodeNetwork(Env& env, const Setup& setup, const HostNames& names,
                          const std::string& host_name, OrphanedConnections& orphans,
                          std::function<void()> wake)
     : env_(env),
+      setup_(setup),
       orphans_(orphans),
       wake_(std::move(wake)),
       stack_(std::make_shared<net::NetworkStack>(stack_options_of(env, setup, names, host_name))),
@@ -162,15 +165,23 @@ bool NodeNetwork::loses_reply(const net::Packet& packet, NodeId to) {
   if (lost_replies_.is_silenced(packet)) return true;
   const std::optional<uint32_t> fault = lost_replies_.lose(packet, to);
   if (!fault) return false;
+  const size_t arriving = cuts_replies_ ? lost_replies_.arriving_bytes(packet, *fault) : 0;
+  if (arriving > 0) {
+    net::Packet head = packet;
+    head.bytes.resize(arriving);
+    head.fin = false;
+    send_segment(std::move(head), to);
+  }
   net::Packet reset{.kind = net::Packet::Kind::kReset,
                     .from = packet.from,
                     .to = packet.to,
                     .connection = packet.connection,
                     .acceptance = packet.acceptance};
   orphans_.add(env_.self(), reset);
-  env_.spawn("lost reply", [this, reset, to, id = *fault]() mutable {
-    env_.log(
-        fmt::format("(a reply from port {} to {} is lost)", reset.from.port, address_text(to)));
+  env_.spawn("lost reply", [this, reset, to, arriving, id = *fault]() mutable {
+    env_.log(fmt::format("(a reply from port {} to {} is lost{})", reset.from.port,
+                         address_text(to),
+                         arriving == 0 ? "" : fmt::format(" after {} bytes", arriving)));
     while (lost_replies_.is_in_effect(id)) env_.sleep(10ms);
     lost_replies_.end_silence(reset);
     send(reset);
@@ -194,15 +205,25 @@ void NodeNetwork::transmit(net::Packet packet) {
   const NodeId to{packet.to.address - net::kSubnet};
   if (packet.kind == net::Packet::Kind::kDatagram ||
       packet.kind == net::Packet::Kind::kPortUnreachable) {
+    if (!packet.bytes.empty()) note_answer(to);
     env_.send(to, datagram_of(std::move(packet)));
     return;
   }
   if (packet.fin) orphans_.note_fin(env_.self(), packet);
-  if (loses_reply(packet, to)) return;
+  if (!loses_reply(packet, to)) send_segment(std::move(packet), to);
+}
+
+void NodeNetwork::send_segment(net::Packet packet, NodeId to) {
+  if (!packet.bytes.empty()) note_answer(to);
   // A reproducer finds a segment again by its connection, whatever happens on the others.
   const Label label{"port", packet.from_opener ? packet.to.port : packet.from.port, "connection",
                     static_cast<uint32_t>(packet.connection)};
   env_.send(to, segment_of(std::move(packet)), label);
+}
+
+void NodeNetwork::note_answer(NodeId to) {
+  if (auto* const files = dynamic_cast<FileSystem*>(DiskVolume::mounted_on(env_.disk())))
+    files->note_answer(name_in_run(setup_, to));
 }
 
 }  // namespace seedbed::programs

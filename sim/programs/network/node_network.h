@@ -43,6 +43,8 @@ class NodeNetwork {
   NodeNetwork& operator=(const NodeNetwork&) = delete;
 
   void configure(guest::GuestOptions& options) const { options.network = stack_; }
+  // See ProgramRules::cuts_replies.
+  void cut_replies() { cuts_replies_ = true; }
   // Sends what the program has written. Nothing is sent between a run of the program and this call.
   void flush();
   // For SocketOwner::close_sockets(): tells the peers that the program is being killed.
@@ -56,17 +58,21 @@ class NodeNetwork {
   void send_due_packets();
   void send(guest::net::Packet packet);
   bool loses_reply(const guest::net::Packet& packet, NodeId to);
+  void send_segment(guest::net::Packet packet, NodeId to);
+  void note_answer(NodeId to);
   void run_timers();
   void reset_orphans();
   Duration now() { return env_.now().time_since_epoch(); }
 
   Env& env_;
+  const Setup& setup_;
   OrphanedConnections& orphans_;
   std::function<void()> wake_;
   std::shared_ptr<guest::net::NetworkStack> stack_;
   LostReplies lost_replies_;
   HttpErrors http_errors_;
   std::shared_ptr<ProgramCounts> counts_;
+  bool cuts_replies_ = false;
   Signal timers_changed_;
   std::optional<Duration> timers_due_;  // when run_timers() wakes up by itself
 };

@@ -129,9 +129,14 @@ void finish_setup_phase(Machine& machine) {
                                 .directory = setup.scenario->directory(),
                                 .purpose = guest::CommandPurpose::kOfScenario});
   }
-  if (machine.shared().options.data) machine.log("(the set-up is over)");
   shared.nodes_are_set_up = true;
   shared.node_got_ready.notify_all();
+  for (const NodeId client : setup.clients) {
+    const run::Role* const role = role_of(*setup.scenario, client);
+    while (role != nullptr && role->ends_setup() && !shared.nodes[client].has_asked_for_turn)
+      shared.node_got_ready.wait();
+  }
+  if (machine.shared().options.data) machine.log("(the set-up is over)");
   if (!has_composer(setup)) shared.phase->end();
 }
 
@@ -205,6 +210,12 @@ void fail_with(Machine& machine, const Job& job) {
     breakdown.kind = Breakdown::Kind::kNotTested;
     breakdown.what = fmt::format("had a disk error in the set-up: `{}` {}",
                                  std::exchange(breakdown.command, ""), breakdown.what);
+    machine.break_down(breakdown);
+  }
+  if (is_setting_up(machine) && machine.role().client() && machine.role().ends_setup()) {
+    breakdown.kind = Breakdown::Kind::kNotTested;
+    breakdown.command.clear();
+    breakdown.what = "could not set the test up, which is a mistake of the test";
     machine.break_down(breakdown);
   }
   const bool restarts =

@@ -6,8 +6,7 @@
 
 namespace seedbed::programs {
 
-// The texts of seedbed.py, seedbed_client.py, seedbed_kit.py and seedbed_server.py in nodes/python,
-// by those names.
+// The modules of nodes/python that every node can import, by the names of their files.
 std::map<std::string, std::string> python_library();
 
 }  // namespace seedbed::programs

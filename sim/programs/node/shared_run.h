@@ -39,6 +39,7 @@ class SharedRun final : public EventSink {
     Time first_healthy = kNever;       // when its health check first succeeded
     bool may_be_unhealthy = false;     // see gives_up_optional_health()
     bool is_ready_for_finals = false;  // see final_turns.h
+    bool has_asked_for_turn = false;   // only with Role.ends_setup
     bool client_exited = false;        // with status 0, so a restart does not run it again
     bool had_disk_error = false;       // in this incarnation
     bool disk_is_damaged = false;

@@ -139,8 +139,11 @@ class ClientHost final : public Process {
     await_dependencies(machine_);
     prepare_node(machine_);
     announce_when_ready(machine_, nullptr);
+    if (machine_.role().ends_setup() && !machine_.shared().phase->is_over()) start_in_setup();
     if (has_setup_phase(data)) machine_.shared().phase->await_end();
-    if (!task_.progress.done && !machine_.shared().nodes[env.self()].client_exited) start_client();
+    if (client_ == nullptr && !task_.progress.done &&
+        !machine_.shared().nodes[env.self()].client_exited)
+      start_client();
     // A client that has not asked by the time of the final turns takes none.
     const Duration origin = machine_.shared().phase->origin();
     machine_.wait_until([&] { return is_between_turns(); },
@@ -154,6 +157,18 @@ class ClientHost final : public Process {
   }
 
  private:
+  // Blocks until the program asks for its first turn.
+  void start_in_setup() {
+    SharedRun& shared = machine_.shared();
+    while (!shared.nodes_are_set_up) shared.node_got_ready.wait();
+    start_client();
+    const auto is_prepared = [&] { return wants_turn_ || client_->succeeded(); };
+    machine_.wait_until(is_prepared, time_left_for_setup(machine_));
+    if (!is_prepared()) fail_as_late(machine_, not_tested("never asked for its first turn", ""));
+    shared.nodes[machine_.env().self()].has_asked_for_turn = true;
+    shared.node_got_ready.notify_all();
+  }
+
   void start_client() {
     machine_.intercept_records([this](std::string_view line) {
       const bool asks = asks_for_turn(line);

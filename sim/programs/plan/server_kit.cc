@@ -10,6 +10,8 @@
 
 #include "sim/core/check.h"
 #include "sim/core/join.h"
+#include "sim/programs/plan/default_faults.h"
+#include "sim/programs/plan/http_kit.h"
 #include "sim/programs/plan/options.pb.h"
 #include "sim/programs/plan/program_plan.h"
 #include "sim/run/assignment.h"
@@ -34,14 +36,6 @@ constexpr std::array kKitWorkloads{
     KitWorkload{"queue", "queue"},           KitWorkload{"at-least-once-queue", "job-queue"},
     KitWorkload{"transactions", ""},         KitWorkload{"list-append", ""}};
 
-struct KitDose {
-  const char* fault;
-  int slots = 1;
-  int odds_percent = 50;
-  int min_ms = 100;
-  int max_ms = 1000;
-};
-
 class KitExpansion {
  public:
   KitExpansion(run::Scenario& data, servers::wire::Options& options, std::string_view place)
@@ -64,7 +58,12 @@ class KitExpansion {
   }
 
   void complete_kit() {
-    if (kit_.adapter().find_first_not_of(" \t\n") == std::string::npos)
+    try {
+      if (kit_.has_http()) complete_http_kit(kit_, data_);
+    } catch (const ConfigError& error) {
+      throw ConfigError(fmt::format("{}: http: {} (docs/reference/http.md)", place_, error.what()));
+    }
+    if (!kit_.has_http() && kit_.adapter().find_first_not_of(" \t\n") == std::string::npos)
       refuse(R"(name the adapter's command, as in adapter: "python3 adapter.py")");
     if (kit_.workload().empty()) kit_.set_workload(kKitWorkloads.front().name);
     if (!kit_.has_timeout_ms()) kit_.set_timeout_ms(1000);
@@ -123,7 +122,8 @@ class KitExpansion {
     constexpr int64_t kDayMs = 86'400'000;
     run::Limits& limits = *data_.mutable_limits();
     if (!limits.has_progress_ms()) limits.set_progress_ms(40'000);
-    if (!limits.has_settle_ms() && !options_.check_health()) limits.set_settle_ms(0);
+    if (!limits.has_settle_ms() && !options_.check_health() && options_.no_rows().empty())
+      limits.set_settle_ms(0);
     // The final reads may begin after half of progress_ms, and are tried for all of it.
     if (!limits.has_finish_ms()) {
       const int64_t finish_ms = int64_t{2} * limits.progress_ms() + kit_.redelivery_ms() +
@@ -132,7 +132,8 @@ class KitExpansion {
     }
     int early_ms = 0;
     for (const auto& loss : options_.lost_writes()) early_ms = std::max(early_ms, loss.after_ms());
-    if (!limits.has_early_final_ms() && early_ms < limits.progress_ms() / 4)
+    if (!limits.has_early_final_ms() && !kit_.http().eventual() &&
+        early_ms < limits.progress_ms() / 4)
       limits.set_early_final_ms(early_ms);
   }
 
@@ -145,50 +146,11 @@ class KitExpansion {
     if (all_get_ready && !disks.has_durable_first_start()) disks.set_durable_first_start(true);
   }
 
-  run::Dose& add_dose(const KitDose& wanted, const std::string& role = "") {
-    run::Dose& dose = *data_.mutable_faults()->add_dose();
-    dose.set_fault(wanted.fault);
-    dose.set_slots(wanted.slots);
-    dose.set_odds_percent(wanted.odds_percent);
-    dose.mutable_duration_ms()->set_min(wanted.min_ms);
-    dose.mutable_duration_ms()->set_max(wanted.max_ms);
-    dose.set_role(role);
-    return dose;
-  }
-
   void add_faults() {
     run::Faults& faults = *data_.mutable_faults();
     faults.set_after_setup(true);
     if (!faults.has_end_ms()) faults.set_end_ms(std::min(faults.begin_ms(), kMaxKitMs) + 12'000);
-    if (!faults.dose().empty() || data_.swarm() || data_.swarm_all()) return;
-    add_dose({.fault = "crash", .slots = 2});
-    add_dose({.fault = "power_loss", .odds_percent = 70, .max_ms = 500});
-    add_dose({.fault = "kill"});
-    add_dose({.fault = "pause", .min_ms = 500, .max_ms = 3000});
-    add_dose({.fault = "partition", .min_ms = 500, .max_ms = 3000});
-    add_dose({.fault = "lost_reply", .slots = 2}, kKitRole).set_peer(kit_.role());
-    for (const run::Role& role : data_.role()) {
-      if (!role.client() && role.name() != kKitRole) add_faults_of_replicas(role);
-    }
-  }
-
-  // These partitions leave the clients connected to both sides, so that stale reads show.
-  void add_faults_of_replicas(const run::Role& role) {
-    if (count_of(role) < 2) return;
-    const std::string& name = role.name();
-    add_dose({.fault = "partition", .odds_percent = 70, .min_ms = 1500, .max_ms = 4000}, name)
-        .set_peer(name);
-    if (!role.leader().empty()) {
-      add_dose({.fault = "isolate_leader", .min_ms = 1500, .max_ms = 4000}, name).set_peer(name);
-      add_dose({.fault = "crash"}, name).set_leader(true);
-      add_dose({.fault = "pause", .odds_percent = 30, .min_ms = 1500, .max_ms = 4000}, name)
-          .set_leader(true);
-    }
-    if (role.spares() > 0)
-      add_dose({.fault = "add_server", .slots = 2, .odds_percent = 70}, name).clear_duration_ms();
-    const int64_t majority = (count_of(role) - role.spares()) / 2 + 1;  // which must remain
-    if (!role.remove_member().empty() && count_of(role) > majority)
-      add_dose({.fault = "remove_server", .odds_percent = 70}, name).clear_duration_ms();
+    if (faults.dose().empty() && !data_.swarm() && !data_.swarm_all()) faults.set_defaults(true);
   }
 
   // The system's Python starts faster than a wrapper on the PATH, such as pyenv's.
@@ -202,7 +164,7 @@ class KitExpansion {
   }
 
   void add_clients() {
-    const int64_t clients = std::clamp<int64_t>(servers_of_kit(), 2, 5);
+    const int64_t clients = kit_.has_http() ? 3 : std::clamp<int64_t>(servers_of_kit(), 2, 5);
     auto& roles = *data_.mutable_role();
     const auto found = std::ranges::find(roles, kKitRole, &run::Role::name);
     run::Role& role = found == roles.end() ? *roles.Add() : *found;
@@ -212,6 +174,11 @@ class KitExpansion {
     role.set_client(true);
     role.add_package("python3");
     if (!role.has_count()) role.set_count(static_cast<int32_t>(clients));
+    if (kit_.has_http()) {
+      role.set_command(fmt::format("{} -S /proc/seedbed/seedbed_http.py", python()));
+      role.set_ends_setup(true);
+      return pass_http_operations(kit_, data_.limits().progress_ms(), role);
+    }
     role.set_command(fmt::format(
         "{} -S /proc/seedbed/seedbed_kit.py workload={} role={} timeout_ms={} patience_ms={} "
         "redelivery_ms={} -- {}",
@@ -236,16 +203,19 @@ bool try_to_assign(Scenario& scenario, const std::string& setting) try {
 
 }  // namespace
 
-void expand_server_kit(Scenario& scenario, std::span<const std::string> settings,
-                       std::string_view place) {
+std::vector<std::string> expand_server_kit(Scenario& scenario,
+                                           std::span<const std::string> settings,
+                                           std::string_view place) {
   servers::wire::Options* const options = options_of_servers(scenario);
-  if (options == nullptr || !options->has_kit()) return;
+  if (options == nullptr || (!options->has_kit() && !scenario.data.faults().defaults())) return {};
+  const StatedFields stated(scenario.data, settings);
   constexpr std::array kDecisive{"role[", "limits.", "workload.", "history."};
   for (const std::string& setting : settings) {
     if (std::ranges::any_of(kDecisive, [&](const char* path) { return setting.starts_with(path); }))
       try_to_assign(scenario, setting);
   }
-  KitExpansion(scenario.data, *options, place).expand();
+  if (options->has_kit()) KitExpansion(scenario.data, *options, place).expand();
+  return expand_default_faults(scenario.data, stated);
 }
 
 }  // namespace seedbed::programs

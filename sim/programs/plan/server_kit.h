@@ -7,15 +7,18 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "sim/run/scenario.h"
 
 namespace seedbed::programs {
 
-// Replaces options.kit by ordinary fields, before `scenario` is validated. A field that is set
-// keeps its value. Of `settings`, the arguments of --set, it applies those on which its own fields
-// depend; the caller applies them again. Throws ConfigError, which begins with `place`.
-void expand_server_kit(Scenario& scenario, std::span<const std::string> settings,
-                       std::string_view place);
+// Replaces options.kit and faults.defaults by ordinary fields, before `scenario` is validated. A
+// field that is set keeps its value. Of `settings`, the arguments of --set, it applies those on
+// which its own fields depend; the caller applies them again. Returns the kinds of the default
+// faults. Throws ConfigError, which begins with `place`.
+std::vector<std::string> expand_server_kit(Scenario& scenario,
+                                           std::span<const std::string> settings,
+                                           std::string_view place);
 
 }  // namespace seedbed::programs

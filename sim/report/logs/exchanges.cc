@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <array>
+#include <charconv>
+#include <deque>
 #include <map>
 #include <optional>
 #include <tuple>
@@ -18,6 +20,14 @@ constexpr size_t kMaxRepliesOfExchange = 3;
 bool is_sql_command(const StoredEvent& request, std::string_view upper_word) {
   return request.caption == "SQL" &&
          ascii_upper(request.content.substr(0, upper_word.size())) == upper_word;
+}
+
+// The 2 of the caption "Redis reply (2 behind)", or else 0.
+size_t segments_behind(std::string_view caption) {
+  size_t behind = 0;
+  std::from_chars(caption.data() + (caption.rfind('(') + 1), caption.data() + caption.size(),
+                  behind);
+  return behind;
 }
 
 class ExchangeCollector {
@@ -61,6 +71,7 @@ class ExchangeCollector {
   struct Connection {
     std::array<std::optional<uint64_t>, 2> highest_sequence;  // of the replies and the requests
     std::optional<size_t> latest;                             // in `entries_`
+    std::deque<size_t> unanswered;                            // likewise, before the latest
     bool awaits_commit = false;
     std::vector<Place> in_flight;  // has not arrived yet
   };
@@ -92,24 +103,39 @@ class ExchangeCollector {
       connection.awaits_commit = false;
     if (!ends && (entry.exchange.is_of_operation || entry.exchange.names_subject))
       connection.awaits_commit = true;
+    if (connection.latest && (event.caption == "HTTP" || event.caption == "Redis"))
+      connection.unanswered.push_back(*connection.latest);
     connection.latest = entries_.size();
     entries_.push_back(std::move(entry));
     track(connection, {.entry = *connection.latest});
   }
 
   void note_reply(Connection& connection, const StoredEvent& event) {
-    const bool names_subject = subjects_.are_named_in(event.content);
+    // One segment may answer several pipelined requests, and one of those may get several.
+    const size_t behind = segments_behind(event.caption);
+    for (std::deque<size_t>& earlier = connection.unanswered; earlier.size() > behind;
+         earlier.pop_front()) {
+      if (entries_[earlier.front()].exchange.replies.empty())
+        add_reply(connection, earlier.front(), event);
+    }
+    if (!connection.unanswered.empty())
+      return add_reply(connection, connection.unanswered.front(), event);
     // A long series of replies, as to a subscription, continues without a request.
     if (!connection.latest ||
         entries_[*connection.latest].exchange.replies.size() == kMaxRepliesOfExchange) {
-      if (!names_subject) return;
+      if (!subjects_.are_named_in(event.content)) return;
       connection.latest = entries_.size();
       entries_.push_back({.first = &event});
     }
-    TrafficExchange& exchange = entries_[*connection.latest].exchange;
-    exchange.names_subject = exchange.names_subject || names_subject;
+    add_reply(connection, *connection.latest, event);
+  }
+
+  void add_reply(Connection& connection, size_t entry, const StoredEvent& event) {
+    TrafficExchange& exchange = entries_[entry].exchange;
+    if (exchange.replies.size() == kMaxRepliesOfExchange) return;
+    exchange.names_subject = exchange.names_subject || subjects_.are_named_in(event.content);
     exchange.replies.push_back({&event});
-    track(connection, {.entry = *connection.latest, .reply = exchange.replies.size() - 1});
+    track(connection, {.entry = entry, .reply = exchange.replies.size() - 1});
   }
 
   // A retransmission begins at the first unacknowledged byte, so it stands for all that is missing.

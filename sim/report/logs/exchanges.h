@@ -20,8 +20,8 @@ struct Transmission {
   const StoredEvent* arrival = nullptr;  // the first, also of a retransmission; null: none
 };
 
-// What the opener of a connection sent in one segment, and what the other side sent before the next
-// request. Pipelined requests therefore leave their replies to the last of them.
+// What the opener of a connection sent in one segment, and the replies. Apart from HTTP and Redis,
+// those are what the other side sent before the next request.
 struct TrafficExchange {
   Transmission request;  // its `send` is null if the other side spoke first
   std::vector<Transmission> replies;

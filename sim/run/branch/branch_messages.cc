@@ -63,8 +63,8 @@ auto sent_members(BranchReply& value) {
   return std::tie(a, b, c, d);
 }
 auto sent_members(BranchRequest& value) {
-  auto& [a, b, c, d] = value;
-  return std::tie(a, b, c, d);
+  auto& [a, b, c, d, e] = value;
+  return std::tie(a, b, c, d, e);
 }
 auto sent_members(VariantRun& value) {
   auto& [a, b, c, d] = value;

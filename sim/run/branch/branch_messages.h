@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -21,6 +22,7 @@ struct BranchRequest {
   Time until = kNever;
   bool watches_steps = false;
   std::vector<Fault> more_faults;
+  std::optional<std::string> until_read_of;
 };
 
 struct BranchReply {

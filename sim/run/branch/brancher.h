@@ -17,6 +17,7 @@
 #include <list>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <tuple>
 #include <vector>
@@ -56,6 +57,8 @@ struct BranchOptions {
   bool expects_siblings = false;
   // As in RunOptions. None may be due before the last branch.
   FaultPlan more_faults = {};
+  // A run of programs is stopped soon after a read of this key that follows a crash.
+  std::optional<std::string> until_read_of = std::nullopt;
 };
 
 class Brancher {

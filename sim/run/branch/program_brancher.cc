@@ -1,9 +1,12 @@
 #include "sim/run/branch/program_brancher.h"
 
 #include <algorithm>
+#include <set>
 #include <stdexcept>
 #include <utility>
 
+#include "sim/history/history.pb.h"
+#include "sim/history/operation.h"
 #include "sim/run/attempts.h"
 #include "sim/run/branch/branch_messages.h"
 #include "sim/run/plan/subject.h"
@@ -12,11 +15,35 @@
 namespace seedbed {
 namespace {
 
+// Notices the first answer to a read of `key` that began after a crash.
+class ReadBackWatch final : public EventSink {
+ public:
+  EventKinds interests() const override {
+    return EventKinds(EventKind::kCrash, EventKind::kInvoke, EventKind::kReturn);
+  }
+  void on_event(const TraceEvent& event) override {
+    has_crashed_ |= key && event.kind == EventKind::kCrash;
+    if (!has_crashed_ || (event.name != kRead && event.name != kGet)) return;
+    if (event.kind == EventKind::kReturn) {
+      is_read |= reads_.erase(event.id) > 0 && event.value == static_cast<uint64_t>(Outcome::kOk);
+    } else if (dynamic_cast<const history::Operation&>(*event.payload).key() == key) {
+      reads_.insert(event.id);
+    }
+  }
+
+  std::optional<std::string> key;
+  bool is_read = false;
+
+ private:
+  bool has_crashed_ = false;
+  std::set<uint64_t> reads_;
+};
+
 // One attempt at a run of a trunk.
 class TrunkAttempt final : private StepWatcher {
  public:
   TrunkAttempt(const Trunk& trunk, StackPool& stacks, Attempts& attempts)
-      : simulation_(trunk.scenario, trunk.seed, stacks, {}, &trunk.script, false),
+      : simulation_(trunk.scenario, trunk.seed, stacks, {&read_back_}, &trunk.script, false),
         attempt_(simulation_.setup().views->get<Attempt>()) {
     attempts.attach(simulation_);
     simulation_.start();
@@ -26,7 +53,8 @@ class TrunkAttempt final : private StepWatcher {
 
   void follow(std::span<const run::Branch> branches) {
     for (const run::Branch& branch : branches) {
-      if (simulation_.run_until(time_of(branch))) simulation_.follow(branch);
+      last_branch_ = time_of(branch);
+      if (simulation_.run_until(last_branch_)) simulation_.follow(branch);
     }
   }
 
@@ -34,7 +62,12 @@ class TrunkAttempt final : private StepWatcher {
     watcher_ = options.watcher;
     if (watcher_ != nullptr) simulation_.watch_steps(*this);
     simulation_.extend_plan(options.more_faults);
-    simulation_.run_until(options.until);
+    read_back_.key = options.until_read_of;
+    // The run can be stopped only at a time.
+    Time pause = read_back_.key ? last_branch_ + 100ms : options.until;
+    while (simulation_.run_until(std::min(pause, options.until)) && pause < options.until &&
+           !read_back_.is_read)
+      pause += 100ms;
     simulation_.finish();
     RunResult result;
     simulation_.report(result);
@@ -47,6 +80,8 @@ class TrunkAttempt final : private StepWatcher {
     if (attempt_->shows(number(event.index))) watcher_->on_step(event, step);
   }
 
+  ReadBackWatch read_back_;
+  Time last_branch_ = kStart;
   Simulation simulation_;
   std::shared_ptr<Attempt> attempt_;
   StepWatcher* watcher_ = nullptr;
@@ -73,7 +108,8 @@ class HeldRun {
     attempt_->follow(request.branches);
     reply.result = attempt_->finish({.until = request.until,
                                      .watcher = request.watches_steps ? &recorder_ : nullptr,
-                                     .more_faults = {request.more_faults}});
+                                     .more_faults = {request.more_faults},
+                                     .until_read_of = request.until_read_of});
     reply.is_abandoned = attempts_.next();
     reply.steps = std::move(recorder_.bytes);
     return reply;
@@ -158,7 +194,8 @@ std::optional<RunResult> ProgramBrancher::resume(Entry& prefix,
   const std::string request = encode_request({.branches = {rest, branches.end()},
                                               .until = options.until,
                                               .watches_steps = options.watcher != nullptr,
-                                              .more_faults = options.more_faults.faults});
+                                              .more_faults = options.more_faults.faults,
+                                              .until_read_of = options.until_read_of});
   const std::optional<std::string> bytes = prefixes_.branch(prefix, request);
   if (!bytes) return std::nullopt;
   BranchReply reply = decode_reply(*bytes);

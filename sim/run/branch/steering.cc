@@ -60,6 +60,13 @@ void aim_at(NodeId server, const Topology& topology, const FaultDose& dose, Faul
   fault.others.insert(fault.others.begin(), rest.begin(), rest.end());
 }
 
+FaultPlan certain_faults(const run::FaultDraws& draws, const Scenario& scenario) {
+  if (draws.fault().empty()) return {};
+  run::Script lines;
+  *lines.mutable_fault() = draws.fault();
+  return plan_from(lines, NodeNames(scenario));
+}
+
 void validate_dose(const run::Dose& dose, const Scenario& scenario) {
   Scenario with_dose = scenario;
   *with_dose.data.mutable_faults()->add_dose() = dose;
@@ -97,6 +104,7 @@ void Steering::draw_faults(const run::FaultDraws& draws, Time from) {
   rule_draws_ = 0;
   injector_.withdraw_waiting();
   draw_doses(draws, from);
+  for (Fault& fault : certain_faults(draws, scenario_).faults) add(std::move(fault));
   ++branches_with_draws_;
   rules_.clear();
   for (const run::FaultRule& line : draws.rule()) {
@@ -275,6 +283,9 @@ void validate_branches(const run::Script& script, const Scenario& scenario) {
     const run::FaultDraws& draws = branch.draws();
     for (const run::Dose& dose : draws.dose()) validate_dose(dose, scenario);
     for (const run::FaultRule& rule : draws.rule()) validate_dose(rule.dose(), scenario);
+    for (const Fault& fault : certain_faults(draws, scenario).faults) {
+      if (fault.begin.at < last) throw ConfigError("branch: a fault is due before its branch");
+    }
   }
 }
 

@@ -94,6 +94,10 @@ enum class GapSign : char {
   kDoubtedRun = 'N',  // runs that were examined for doubts
   kDoubt = 'D',       // it stands if all of those runs had it
   kNearMatch = 'X',   // it stands if any run had it
+  // What a kind of bug needs in order to show (sim/programs/checks/situations.h):
+  kSurveyedRun = 'V',  // runs that were examined for that
+  kNoChance = 'Z',     // those that lacked it; the `subject` is a phrase
+  kSeparatedMs = 'P',  // runs whose longest partition between asked servers lasted `subject` ms
   // What became of recorded writes (sim/programs/checks/write_signs.cc):
   kWrites = 'W',           // acknowledged writes
   kReads = 'R',            // ok operations whose result could contradict a write

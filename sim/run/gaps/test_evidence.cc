@@ -1,6 +1,7 @@
 #include "sim/run/gaps/test_evidence.h"
 
 #include <algorithm>
+#include <cstdlib>
 #include <tuple>
 
 #include "sim/fault/catalogue.h"
@@ -80,6 +81,13 @@ TestEvidence evidence_in(const Tally& signs) {
   for (const std::string& name : table.subjects(GapSign::kEmptyTable)) {
     if (table.count(GapSign::kFilledTable, name) == 0) evidence.empty_tables.push_back(name);
   }
+  for (const std::string& bug : table.subjects(GapSign::kNoChance)) {
+    if (table.count(GapSign::kNoChance, bug) == table.count(GapSign::kSurveyedRun))
+      evidence.no_chance.push_back(bug);
+  }
+  for (const std::string& ms : table.subjects(GapSign::kSeparatedMs))
+    evidence.longest_partition_ms =
+        std::max<uint64_t>(evidence.longest_partition_ms, std::strtoull(ms.c_str(), nullptr, 10));
   evidence.doubts = table.subjects(GapSign::kNearMatch);
   for (const std::string& doubt : table.subjects(GapSign::kDoubt)) {
     if (table.count(GapSign::kDoubt, doubt) == table.count(GapSign::kDoubtedRun))

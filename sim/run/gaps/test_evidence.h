@@ -47,6 +47,8 @@ struct TestEvidence {
   std::map<std::string, UnresolvedName> unresolved_names;
   std::vector<std::string> empty_tables;  // in every run in which a query read them
   std::vector<std::string> doubts;        // sentences; see sim/programs/checks/doubts.h
+  std::vector<std::string> no_chance;     // phrases; see sim/programs/checks/situations.h
+  uint64_t longest_partition_ms = 0;      // between servers of which both were asked
 };
 
 TestEvidence evidence_in(const Tally& signs);

@@ -11,6 +11,7 @@
 #include "sim/fault/aimed_files.h"
 #include "sim/fault/catalogue.h"
 #include "sim/fault/program_faults.h"
+#include "sim/run/plan/fault_mix.h"
 #include "sim/run/plan/subject.h"
 #include "sim/run/roles/member_roles.h"
 #include "sim/run/roles/program_roles.h"
@@ -157,6 +158,14 @@ std::optional<Objection> objection_to_doses(const run::Scenario& data,
   }
   if (outage.duration_ms() < 0)
     return Objection{"faults.long_outage", "faults.long_outage has a negative duration"};
+  if (const std::optional<run::Dose> dose = dose_of_long_outage(data)) {
+    if (const auto objection = objection_to_dose(data, protocol, *dose))
+      return Objection{"faults.long_outage", "faults.long_outage: " + objection->what};
+  }
+  if (data.faults().defaults()) {
+    return Objection{"faults.defaults",
+                     "faults.defaults must stand in a file with 'protocol: \"servers\"'"};
+  }
   for (int i = 0; i < data.faults().dose_size(); ++i) {
     if (const auto objection = objection_to_dose(data, protocol, data.faults().dose(i))) {
       return Objection{fmt::format("faults.dose[{}].{}", i, objection->field),

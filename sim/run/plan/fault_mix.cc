@@ -51,6 +51,8 @@ std::optional<run::Dose> dose_of_long_outage(const run::Scenario& data) {
   if (outage.fault().empty()) return std::nullopt;
   run::Dose dose;
   dose.set_fault(outage.fault());
+  dose.set_role(outage.role());
+  dose.set_peer(outage.peer());
   dose.set_odds_percent(100);
   dose.mutable_duration_ms()->set_min(outage.duration_ms());
   dose.mutable_duration_ms()->set_max(outage.duration_ms());

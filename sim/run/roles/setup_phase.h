@@ -39,7 +39,7 @@ inline bool has_own_setup(const run::Role& role) {
 inline bool has_setup_phase(const run::Scenario& data) {
   return !data.setup().empty() || !data.test_template().empty() ||
          std::any_of(data.role().begin(), data.role().end(), [](const run::Role& role) {
-           return has_own_setup(role) || !role.ready().empty();
+           return has_own_setup(role) || !role.ready().empty() || role.ends_setup();
          });
 }
 

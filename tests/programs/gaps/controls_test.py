@@ -180,11 +180,12 @@ class Doubts(KeysCase):
 
     def test_kills_alone_show_no_missing_sync(self):
         self.scenario(dose=CRASHES.replace("crash", "kill"))
-        self.assertIn("doubt no fault cuts the power", self.text(PASS))
+        self.assertIn("missing syncs (no power cut came", self.text(PASS))
 
     def test_clients_that_are_done_before_the_faults(self):
         self.scenario(dose=self.PAUSES)
-        self.assertIn("clients are idle", self.doubts("workload.think_ms=0"))
+        [evidence] = self.hunt(PASS, "s", "workload.think_ms=0", seeds=1)["evidence"]
+        self.assertIn("half-done work (no fault met an operation)", evidence["no_chance"])
 
     def test_a_replica_that_no_client_asks(self):
         self.scenario(dose=self.PAUSES, role="count: 2")

@@ -39,12 +39,15 @@ LoadedScenario load_scenario_file(const ScenarioFile& file, const std::string& p
   if (has_json_suffix(file.path.native()))
     return load_json_scenario(file, place, context, settings);
   const std::string text = plain_text(read_file(file.path));
-  return {load_scenario_text(text, file, place, context, settings),
-          [text, place](std::string_view field) { return place_of_field(text, place, field); }};
+  std::vector<std::string> optional_faults;
+  return {load_scenario_text(text, file, place, context, settings, optional_faults),
+          [text, place](std::string_view field) { return place_of_field(text, place, field); },
+          optional_faults};
 }
 
 Scenario load_scenario_text(std::string_view text, const ScenarioFile& file, std::string_view place,
-                            const Context& context, TypedSettings settings) {
+                            const Context& context, TypedSettings settings,
+                            std::vector<std::string>& optional_faults) {
   Scenario scenario = parse_unvalidated_scenario(text, file.name, place, context.protocols);
   const size_t line = std::stoul(place_of_field(text, "", "options").substr(1));  // ":LINE:COLUMN"
   compose_file::add_host_databases(scenario, absolute(file.path).parent_path(),
@@ -56,7 +59,9 @@ Scenario load_scenario_text(std::string_view text, const ScenarioFile& file, std
   } catch (const ConfigError& error) {
     throw ConfigError(std::string("--set: ") + error.what());
   }
-  programs::expand_server_kit(scenario, settings, place_of_field(text, place, "options"));
+  for (std::string& fault :
+       programs::expand_server_kit(scenario, settings, place_of_field(text, place, "options")))
+    optional_faults.push_back(std::move(fault));
   try {
     finish_scenario(scenario, text, place);
   } catch (const ConfigError&) {

@@ -36,9 +36,11 @@ inline bool is_applied_by_loading(std::string_view setting) {
 LoadedScenario load_scenario_file(const ScenarioFile& file, const std::string& place,
                                   const Context& context, TypedSettings settings = {},
                                   const Variables& made_up_secrets = {});
-// The same for `text` in the text format, which stands for the content of `file`.
+// The same for `text` in the text format, which stands for the content of `file`. Adds the
+// default faults to `optional_faults`.
 Scenario load_scenario_text(std::string_view text, const ScenarioFile& file, std::string_view place,
-                            const Context& context, TypedSettings settings);
+                            const Context& context, TypedSettings settings,
+                            std::vector<std::string>& optional_faults);
 // The same for JSON, and for a Compose file. Defined with the optional parts, in tools/cli/compose.
 LoadedScenario load_json_scenario(const ScenarioFile& file, const std::string& place,
                                   const Context& context, TypedSettings settings);

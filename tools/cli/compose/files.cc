@@ -89,17 +89,22 @@ void print_notes_on_secrets(const ComposeTranslation& read, const Context& conte
       context);
 }
 
-Scenario load_translation(const compose_file::ScenarioText& translation, const ScenarioFile& file,
-                          const Context& context, TypedSettings settings) {
-  return translation.parse_with(context.protocols, [&](auto text, auto place) {
-    return load_scenario_text(text, file, place, context, settings);
-  });
+LoadedScenario load_translation(const compose_file::ScenarioText& translation,
+                                const ScenarioFile& file, const Context& context,
+                                TypedSettings settings) {
+  std::vector<std::string> optional_faults;
+  const auto load = [&](auto text, auto place) {
+    return load_scenario_text(text, file, place, context, settings, optional_faults);
+  };
+  return {translation.parse_with(context.protocols, load),
+          [translation](std::string_view field) { return translation.place_of(field); },
+          optional_faults};
 }
 
 // Throws ConfigError if the scenario cannot run.
 std::string failure_of_translation(const ComposeTranslation& read, const ScenarioFile& file,
                                    const Context& context, TypedSettings settings) {
-  Scenario scenario = load_translation(read.text, file, context, settings);
+  Scenario scenario = load_translation(read.text, file, context, settings).scenario;
   std::vector<std::string> changes(settings.begin(), settings.end());
   std::erase_if(changes, is_applied_by_loading);
   changes.emplace_back("options.show_stderr=false");
@@ -172,9 +177,9 @@ LoadedScenario load_compose_scenario(const ScenarioFile& file, const Context& co
   const ComposeTranslation read =
       translate_with_working_secrets(file, context, settings, made_up_secrets);
   print_notes_on_secrets(read, context);
-  return {load_translation(read.text, file, context, settings),
-          [text = read.text](std::string_view field) { return text.place_of(field); },
-          compose_file::default_faults_of(read.project), read.project.lacks_env_file};
+  LoadedScenario loaded = load_translation(read.text, file, context, settings);
+  loaded.lacks_env_file = read.project.lacks_env_file;
+  return loaded;
 }
 
 int print_compose_project(const ComposeArguments& arguments, const Context& context) {

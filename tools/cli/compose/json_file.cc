@@ -103,6 +103,7 @@ LoadedScenario load_json_scenario(const ScenarioFile& file, const std::string& p
   using compose_file::ScenarioText;
   constexpr std::string_view kManual = "docs/reference/scenarios.md";
   Tree fields = JsonTreeReader(concealed(plain_text(read_file(file.path))), place).read_object();
+  const std::vector<std::string> required = fields["required_faults"].texts();
   std::vector<std::string> optional_faults = compose_file::add_default_faults(fields);
   // The other fields decide the protocol, and so the type of the options.
   const Scenario without_options =
@@ -111,10 +112,11 @@ LoadedScenario load_json_scenario(const ScenarioFile& file, const std::string& p
       });
   const ScenarioText whole(fields, without_options.protocol, kManual);
   const auto load = [&](auto text, auto at) {
-    return load_scenario_text(text, file, at, context, settings);
+    return load_scenario_text(text, file, at, context, settings, optional_faults);
   };
-  return {whole.parse_with(context.protocols, load),
-          [whole](std::string_view field) { return whole.place_of(field); },
+  Scenario scenario = whole.parse_with(context.protocols, load);
+  for (const std::string& fault : required) std::erase(optional_faults, fault);
+  return {std::move(scenario), [whole](std::string_view field) { return whole.place_of(field); },
           std::move(optional_faults)};
 }
 

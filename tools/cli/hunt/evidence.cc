@@ -109,6 +109,8 @@ Json evidence_json(const Hunt& hunt) {
                          {"unresolved_names", std::move(names)},
                          {"empty_tables", evidence.empty_tables},
                          {"doubts", evidence.doubts},
+                         {"no_chance", evidence.no_chance},
+                         {"longest_partition_ms", evidence.longest_partition_ms},
                          {"notes", notes_on(evidence)}});
   }
   return scenarios;
@@ -131,6 +133,9 @@ void add_evidence(Page& page, const Hunt& hunt) {
     page.item("read back", fmt::format("{} of {}, after a fault", count_text(evidence.read_back),
                                        count_text(evidence.writes, "write")));
   }
+  if (const uint64_t ms = evidence.longest_partition_ms; ms > 0)
+    page.item("partitions", fmt::format("the longest between asked replicas lasted {}.{} s",
+                                        ms / 1000, ms % 1000 / 100));
   if (evidence.unknown > 0) {
     std::string text = count_text(evidence.unknown, "operation");
     if (evidence.unknown_error_count > 0)
@@ -147,8 +152,10 @@ void add_evidence(Page& page, const Hunt& hunt) {
   for (size_t i = 0; i < std::min(hunt.selections.size(), hunt.result.scenarios.size()); ++i) {
     const std::string name =
         hunt.selections.size() == 1 ? "" : hunt.selections[i].scenario.name + ": ";
-    for (const std::string& doubt : evidence_in(hunt.result.scenarios[i].gap_signs).doubts)
-      page.item("doubt", plain(name + doubt));
+    const TestEvidence own = evidence_in(hunt.result.scenarios[i].gap_signs);
+    if (!own.no_chance.empty())
+      page.item("no chance", plain(name + join_with(own.no_chance, "; ")));
+    for (const std::string& doubt : own.doubts) page.item("doubt", plain(name + doubt));
   }
 }
 

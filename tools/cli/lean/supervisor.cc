@@ -53,7 +53,10 @@ Account account_of(const std::string&, const guest::PackedFiles&) { throw PartsN
 namespace seedbed::programs {
 
 ProgramPlan plan_of(const run::Scenario&, const google::protobuf::Message*) { return {}; }
-void expand_server_kit(Scenario&, std::span<const std::string>, std::string_view) {}
+std::vector<std::string> expand_server_kit(Scenario&, std::span<const std::string>,
+                                           std::string_view) {
+  return {};
+}
 
 }  // namespace seedbed::programs
 

@@ -19,7 +19,10 @@ type result struct {
 	}
 	Hunt struct {
 		Controls []struct{ Control, Outcome, Summary string }
-		Evidence []struct{ Doubts []string }
+		Evidence []struct {
+			Doubts   []string
+			NoChance []string `json:"no_chance"`
+		}
 	}
 }
 
@@ -77,6 +80,9 @@ func (r result) logReservations(t *testing.T) {
 		}
 	}
 	for _, evidence := range r.Hunt.Evidence {
+		if len(evidence.NoChance) > 0 {
+			t.Log("no chance: " + strings.Join(evidence.NoChance, "; "))
+		}
 		for _, doubt := range evidence.Doubts {
 			t.Log("doubt: " + doubt)
 		}

@@ -35,8 +35,10 @@ std::string Conversation::read(const StreamSegment& segment) {
   stream.sent = std::max(stream.sent, end);
   if (decoder_ == nullptr || end > stream.understood) return "";
   if (std::string last = segment.fin && !has_failed_ ? decoder_->close(segment.from) : "";
-      !last.empty())
+      !last.empty()) {
     stream.messages.push_back({end + 1, std::move(last)});
+    pair_message(segment.from);
+  }
   std::string text = describe(segment, stream, repeated);
   if (stream.messages.size() > kMessagesForRetransmissions) {
     stream.messages.erase(stream.messages.begin(),
@@ -46,6 +48,7 @@ std::string Conversation::read(const StreamSegment& segment) {
 }
 
 void Conversation::decode(Side from, Stream& stream) {
+  bool has_request = false;
   std::string_view rest = stream.unread;
   while (!rest.empty()) {
     const std::string_view bytes = rest.substr(0, kMaxUnitBytes);
@@ -56,10 +59,25 @@ void Conversation::decode(Side from, Stream& stream) {
     }
     stream.position += unit.size;
     rest.remove_prefix(std::min<uint64_t>(unit.size, rest.size()));
-    if (!unit.text.empty()) stream.messages.push_back({stream.position, std::move(unit.text)});
+    if (unit.text.empty()) continue;
+    stream.messages.push_back({stream.position, std::move(unit.text)});
+    if (from == Side::kClient && !std::exchange(has_request, true)) ++request_segments_;
+    pair_message(from);
   }
   stream.unread.erase(0, has_failed_ ? std::string::npos : stream.unread.size() - rest.size());
   if (stream.unread.empty()) stream.unread.shrink_to_fit();
+}
+
+void Conversation::pair_message(Side from) {
+  if (from == Side::kClient) {
+    if (decoder_->answers_in_order() && unanswered_.size() < kMaxRemembered)
+      unanswered_.push_back(request_segments_);
+  } else if (unanswered_.empty()) {
+    answered_ = request_segments_;
+  } else {
+    answered_ = unanswered_.front();
+    unanswered_.pop_front();
+  }
 }
 
 Unit Conversation::read_first_unit(Side from, std::string_view bytes) {
@@ -89,7 +107,9 @@ std::string Conversation::describe(const StreamSegment& segment, const Stream& s
     append_item(content, "; ", (is_old ? "(resent) " : "") + message.text, kMaxSegmentText);
   }
   if (content.empty() && size == 0) return "";
-  const char* kind = is_resent ? " resent" : content.empty() ? " part" : "";
+  std::string kind = is_resent ? " resent" : content.empty() ? " part" : "";
+  if (kind.empty() && segment.from == Side::kServer && answered_ < request_segments_)
+    kind = fmt::format(" ({} behind)", request_segments_ - answered_);
   if (content.empty() && !is_resent && !has_failed_) content = decoder_->progress(segment.from);
   if (content.empty()) content = fmt::format("{} byte{}", size, size == 1 ? "" : "s");
   return fmt::format("{}{}{}: {}{}", decoder_->name(),

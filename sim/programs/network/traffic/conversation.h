@@ -9,6 +9,7 @@
 
 #include <array>
 #include <cstdint>
+#include <deque>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -32,7 +33,8 @@ class Conversation {
   // Takes the segments in the order in which they were sent. Returns "NAME: CONTENT", or nothing if
   // no decoder understands the segment. NAME is that of the decoder. It is followed by " reply" for
   // the server, and then by " part" if the segment completes no message, or by " resent" if it
-  // repeats earlier bytes.
+  // repeats earlier bytes. It ends in " (2 behind)" if two segments with requests have followed the
+  // request that a reply answers.
   std::string read(const StreamSegment& segment);
 
  private:
@@ -49,11 +51,16 @@ class Conversation {
   };
 
   void decode(Side from, Stream& stream);
+  void pair_message(Side from);
   Unit read_first_unit(Side from, std::string_view bytes);
   std::string describe(const StreamSegment& segment, const Stream& stream, uint64_t repeated) const;
 
   uint16_t server_port_;
   std::unique_ptr<Decoder> decoder_;  // null until one has accepted a unit
+  // Segments that complete a request are numbered from 1.
+  uint64_t request_segments_ = 0;
+  std::deque<uint64_t> unanswered_;  // the segment of each such request
+  uint64_t answered_ = 0;            // that of the request with the latest reply
   bool has_failed_ = false;
   std::array<Stream, 2> streams_;  // by side
 };

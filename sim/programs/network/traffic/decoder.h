@@ -43,6 +43,8 @@ class Decoder {
 
   // What diagrams call a request: "HTTP".
   virtual std::string_view name() const = 0;
+  // True if each request gets a reply, in the order of the requests.
+  virtual bool answers_in_order() const { return false; }
   // Reads the unit with which `bytes` begin; they are not empty. After an incomplete unit, the same
   // bytes come again with more. After an invalid one, the decoder is not used again.
   virtual Unit read(Side from, std::string_view bytes) = 0;

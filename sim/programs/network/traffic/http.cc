@@ -48,6 +48,7 @@ std::string inflated_start(std::string bytes) {
 class HttpDecoder final : public Decoder {
  public:
   std::string_view name() const override { return "HTTP"; }
+  bool answers_in_order() const override { return true; }
 
   Unit read(Side from, std::string_view bytes) override {
     if (is_tunnel_) return Unit::invalid();

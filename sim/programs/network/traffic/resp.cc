@@ -88,6 +88,7 @@ class RespDecoder final : public Decoder {
   explicit RespDecoder(bool is_standard_port) : is_known_(is_standard_port) {}
 
   std::string_view name() const override { return "Redis"; }
+  bool answers_in_order() const override { return true; }
 
   Unit read(Side from, std::string_view bytes) override {
     if (from == Side::kServer && !snapshot_mark_.empty()) return read_until_mark(bytes);

@@ -1,0 +1,176 @@
+#include "sim/programs/plan/default_faults.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstdint>
+#include <utility>
+
+#include "sim/run/defaults.h"
+#include "sim/run/roles/program_roles.h"
+
+namespace seedbed::programs {
+namespace {
+
+struct DefaultDose {
+  const char* fault;
+  int slots = 1;
+  int odds_percent = 50;
+  int min_ms = 100;
+  int max_ms = 2000;
+};
+
+// A longer run, with an outage that takes up to half of it. Delays between retries grow during an
+// outage, so the final turns come later too.
+struct TimeScale {
+  int weight;
+  int end_ms;
+  int progress_ms;
+  std::vector<int> outages_ms;
+};
+
+class DefaultFaults {
+ public:
+  DefaultFaults(run::Scenario& data, const StatedFields& stated) : data_(data), stated_(stated) {
+    for (const run::Role& role : data.role()) {
+      if (!role.client() && count_of(role) > 1) replicated_.push_back(&role);
+    }
+  }
+
+  void add_doses() {
+    // A system that must keep some servers up loses the power of one.
+    const run::Bounds& bounds = data_.faults().bounds();
+    const bool may_lose_all =
+        bounds.has_power_loss() ? bounds.power_loss() : !bounds.has_servers_down();
+    add({.fault = "kill", .slots = 2});
+    add({.fault = "crash", .odds_percent = may_lose_all ? 50 : 100});
+    if (may_lose_all) add({.fault = "power_loss", .odds_percent = 100, .max_ms = 500});
+    add({.fault = "pause", .slots = 2, .max_ms = 3000});
+    add({.fault = "partition", .slots = 2, .max_ms = 3000});
+    add({.fault = "lost_reply", .slots = 3});
+    add({.fault = "graceful_stop"});
+    add({.fault = "rolling_restart", .odds_percent = 25});
+    // A long loss interrupts few requests, because the clients wait. These interrupt many.
+    run::Dose& brief =
+        add({.fault = "lost_reply", .slots = 12, .odds_percent = 100, .min_ms = 50, .max_ms = 250});
+    brief.mutable_magnitude()->set_min(100);
+    brief.mutable_magnitude()->set_max(300);
+    for (const run::Role& role : data_.role()) {
+      if (role.client())
+        add({.fault = "lost_reply", .slots = 2, .odds_percent = 100, .min_ms = 500, .max_ms = 1000},
+            role.name());
+    }
+    for (const run::Role* role : replicated_) add_doses_of_replicas(*role);
+  }
+
+  // Locks, pools, retries and failovers wait for seconds or minutes, so three runs in ten are
+  // longer.
+  void add_longer_runs() {
+    run::Draw& draw = *data_.add_draw();
+    draw.set_percent(30);
+    for (const TimeScale& scale : {TimeScale{6, 40'000, 60'000, {3000, 7000, 12'000, 20'000}},
+                                   TimeScale{3, 140'000, 180'000, {35'000, 50'000, 70'000}},
+                                   TimeScale{1, 400'000, 300'000, {130'000, 200'000}}}) {
+      add_variant(draw, scale, {"kill", "crash", "pause", "partition"});
+    }
+    for (const run::Role* role : replicated_) {
+      run::Variant& split =
+          add_variant(draw, {5, 200'000, 180'000, {70'000, 130'000}}, {"partition"});
+      split.add_set("faults.long_outage.role=" + role->name());
+      split.add_set("faults.long_outage.peer=" + role->name());
+      if (!stated_.operations && !data_.workload().vary())
+        split.add_set(fmt::format("workload.operations={}",
+                                  2 * VALUE_OR_DEFAULT(data_.workload(), operations)));
+    }
+  }
+
+ private:
+  run::Dose& add(const DefaultDose& wanted, const std::string& role = "") {
+    run::Dose& dose = *data_.mutable_faults()->add_dose();
+    dose.set_fault(wanted.fault);
+    dose.set_slots(wanted.slots);
+    dose.set_odds_percent(wanted.odds_percent);
+    dose.mutable_duration_ms()->set_min(wanted.min_ms);
+    dose.mutable_duration_ms()->set_max(wanted.max_ms);
+    dose.set_role(role);
+    return dose;
+  }
+
+  // These partitions leave the clients connected to both sides, so that stale reads show.
+  void add_doses_of_replicas(const run::Role& role) {
+    const std::string& name = role.name();
+    add({.fault = "crash", .max_ms = 1000}, name);
+    add({.fault = "partition", .odds_percent = 100, .min_ms = 1500, .max_ms = 4000}, name)
+        .set_peer(name);
+    if (!role.leader().empty()) {
+      add({.fault = "isolate_leader", .min_ms = 1500, .max_ms = 4000}, name).set_peer(name);
+      add({.fault = "crash", .max_ms = 1000}, name).set_leader(true);
+      add({.fault = "pause", .odds_percent = 30, .min_ms = 1500, .max_ms = 4000}, name)
+          .set_leader(true);
+    }
+    if (role.spares() > 0)
+      add({.fault = "add_server", .slots = 2, .odds_percent = 70}, name).clear_duration_ms();
+    const int64_t majority = (count_of(role) - role.spares()) / 2 + 1;  // which must remain
+    if (!role.remove_member().empty() && count_of(role) > majority)
+      add({.fault = "remove_server", .odds_percent = 70}, name).clear_duration_ms();
+  }
+
+  run::Variant& add_variant(run::Draw& draw, const TimeScale& scale,
+                            std::initializer_list<const char*> outages) const {
+    run::Variant& variant = *draw.add_variant();
+    variant.set_weight(scale.weight);
+    variant.add_set(
+        fmt::format("faults.end_ms={}", int64_t{scale.end_ms} + data_.faults().begin_ms()));
+    if (!stated_.bounds && scale.progress_ms > data_.limits().progress_ms()) {
+      variant.add_set(fmt::format("limits.progress_ms={}", scale.progress_ms));
+      if (data_.limits().has_finish_ms())
+        variant.add_set(fmt::format("limits.finish_ms={}",
+                                    int64_t{data_.limits().finish_ms()} + scale.progress_ms));
+    }
+    run::Draw& kind = *variant.add_draw();
+    kind.set_field("faults.long_outage.fault");
+    for (const char* fault : outages) kind.add_value(fault);
+    run::Draw& duration = *variant.add_draw();
+    duration.set_field("faults.long_outage.duration_ms");
+    for (const int ms : scale.outages_ms) duration.add_value(std::to_string(ms));
+    return variant;
+  }
+
+  run::Scenario& data_;
+  const StatedFields& stated_;
+  std::vector<const run::Role*> replicated_;
+};
+
+}  // namespace
+
+StatedFields::StatedFields(const run::Scenario& data, std::span<const std::string> settings) {
+  const auto is_set = [&](const char* path) {
+    return std::ranges::any_of(settings, [&](const auto& one) { return one.starts_with(path); });
+  };
+  const run::Limits& limits = data.limits();
+  fault_times = data.faults().has_end_ms() || data.faults().has_long_outage() ||
+                is_set("faults.end_ms") || is_set("faults.long_outage") || is_set("faults.dose");
+  // Beside a positive look_again_ms, a bound only says when the first look is.
+  bounds = (limits.look_again_ms() == 0 &&
+            (limits.has_progress_ms() || limits.has_finish_ms() || limits.has_settle_ms())) ||
+           is_set("limits.progress_ms") || is_set("limits.finish_ms") || is_set("limits.settle_ms");
+  operations = data.workload().has_operations() || is_set("workload.operations");
+}
+
+std::vector<std::string> expand_default_faults(run::Scenario& data, const StatedFields& stated) {
+  if (!data.faults().defaults()) return {};
+  run::Faults& faults = *data.mutable_faults();
+  faults.clear_defaults();
+  constexpr int kMaxBeginMs = 86'400'000;
+  if (!faults.has_end_ms()) faults.set_end_ms(std::min(faults.begin_ms(), kMaxBeginMs) + 12'000);
+  const auto own = std::exchange(*faults.mutable_dose(), {});
+  DefaultFaults defaults(data, stated);
+  defaults.add_doses();
+  if (!stated.fault_times) defaults.add_longer_runs();
+  faults.mutable_dose()->MergeFrom(own);
+  std::vector<std::string> kinds;
+  for (const run::Dose& dose : faults.dose()) kinds.push_back(dose.fault());
+  return kinds;
+}
+
+}  // namespace seedbed::programs

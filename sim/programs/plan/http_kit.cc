@@ -1,0 +1,112 @@
+#include "sim/programs/plan/http_kit.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <charconv>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "sim/child/quoted_word.h"
+#include "sim/core/check.h"
+#include "sim/core/join.h"
+#include "sim/run/defaults.h"
+#include "sim/run/suggest.h"
+
+namespace seedbed::programs {
+namespace {
+
+using servers::wire::HttpOperations;
+
+struct HttpService {
+  std::string authority;  // "api:8000"
+  uint16_t port = 0;
+  bool has_tls = false;
+};
+
+HttpService http_service_in(std::string_view text) {
+  HttpService service{.has_tls = text.starts_with("https://")};
+  if (service.has_tls || text.starts_with("http://")) text.remove_prefix(text.find('/') + 2);
+  if (text.ends_with('/')) text.remove_suffix(1);
+  service.authority = text;
+  const size_t colon = text.find(':');
+  const char* const end = text.data() + text.size();
+  if (colon == 0 || colon == std::string_view::npos ||
+      std::from_chars(text.data() + colon + 1, end, service.port).ptr != end || service.port == 0)
+    throw ConfigError("`service` must name a service and the port on which it listens: api:8000");
+  return service;
+}
+
+void check_http_operations(const HttpOperations& http) {
+  const std::vector<std::string> models{"register", "set", "multiset", "counter"};
+  if (std::ranges::count(models, http.model()) == 0)
+    throw ConfigError(unknown_name("model", http.model(), models, join_with(models, ", ")));
+  if (http.write().empty() || (http.read().empty() && http.read_item().empty()))
+    throw ConfigError("declare the requests `write` and `read`");
+  if (!http.read_item().empty() && !http.model().ends_with("set"))
+    throw ConfigError("`read_item` is for the models set and multiset");
+  if (http.read().empty() && http.model() == "multiset")
+    throw ConfigError("a multiset needs `read`, because only a list can show a repetition");
+  if (http.model() != "counter" && http.write().find("{value}") == std::string::npos)
+    throw ConfigError("`write` must have the placeholder {value}");
+  if (!http.has_idempotent()) {
+    throw ConfigError(
+        "say `idempotent: true` if a client may send the same write again, as after a timeout, and "
+        "otherwise `idempotent: false`");
+  }
+  for (const std::string& line : http.header()) {
+    if (line.find(':') == std::string::npos)
+      throw ConfigError("a `header` has the form 'Name: value'");
+  }
+}
+
+}  // namespace
+
+void complete_http_kit(servers::wire::Kit& kit, run::Scenario& data) {
+  const HttpOperations& http = kit.http();
+  if (!kit.adapter().empty() || !kit.workload().empty())
+    throw ConfigError("it replaces `adapter` and `workload`");
+  const std::string authority = http_service_in(http.service()).authority;
+  check_http_operations(http);
+  if (kit.role().empty()) kit.set_role(authority.substr(0, authority.find(':')));
+  run::HistoryCheck& history = *data.mutable_history();
+  if (history.model().empty()) history.set_model(http.model() == "multiset" ? "set" : http.model());
+  if (http.eventual()) history.set_consistency("eventual");
+  run::Workload& workload = *data.mutable_workload();
+  if (!workload.has_operations()) workload.set_operations(120);
+  if (!workload.has_keys()) workload.set_keys(2);
+  run::Limits& limits = *data.mutable_limits();
+  if (!limits.has_setup_ms()) limits.set_setup_ms(600'000);  // the trial waits for stale reads
+  if (!limits.has_look_again_ms() && !limits.has_progress_ms() && !limits.has_finish_ms())
+    limits.set_look_again_ms(default_scenario().limits().look_again_ms());
+}
+
+void pass_http_operations(const servers::wire::Kit& kit, int patience_ms, run::Role& clients) {
+  const auto pass = [&](const char* field, const std::string& value) {
+    if (value.empty()) return;
+    clients.add_env(without_placeholders(
+        fmt::format("SEEDBED_HTTP_{:04}={} {}", clients.env_size(), field, value)));
+  };
+  const HttpOperations& http = kit.http();
+  const HttpService service = http_service_in(http.service());
+  pass("role", kit.role());
+  pass("host", service.authority);
+  pass("port", std::to_string(service.port));
+  pass("tls", service.has_tls ? "true" : "");
+  pass("timeout_ms", std::to_string(kit.timeout_ms()));
+  pass("patience_ms", std::to_string(patience_ms));
+  pass("model", http.model());
+  pass("idempotent", http.idempotent() ? "true" : "");
+  pass("eventual", http.eventual() ? "true" : "");
+  pass("write", http.write());
+  pass("read", http.read());
+  pass("read_item", http.read_item());
+  pass("next", http.next());
+  for (const std::string& request : http.setup()) pass("setup", request);
+  for (const std::string& request : http.login()) pass("login", request);
+  for (const std::string& request : http.create()) pass("create", request);
+  for (const std::string& line : http.header()) pass("header", line);
+}
+
+}  // namespace seedbed::programs
