@@ -196,7 +196,7 @@ bool is_stated(const Tree& own, Settings settings, const char* group, const char
   });
 }
 
-void add_time_scales(Tree& scenario, const Tree& own, Settings settings, int64_t start_periods_ms) {
+void add_time_scales(Tree& scenario, Tree& own, Settings settings, int64_t start_periods_ms) {
   const run::Limits& usual = default_scenario().limits();
   constexpr int64_t kDayMs = 86'400'000;
   const auto states_any = [&](const char* group, std::initializer_list<const char*> fields) {
@@ -206,6 +206,9 @@ void add_time_scales(Tree& scenario, const Tree& own, Settings settings, int64_t
   const bool states_bound = states_any("limits", {"progress_ms", "finish_ms", "settle_ms"});
   Tree& limits = scenario.entry("limits");
   if (!states_bound) limits.set("look_again_ms", std::to_string(usual.look_again_ms()));
+  // The longer runs keep a bound only if this field is absent, which beside a bound means 0 too.
+  if (states_bound && own["limits"]["look_again_ms"].text() == "0")
+    own.entry("limits").erase_if([](const Tree& field) { return field.key == "look_again_ms"; });
   if (start_periods_ms > 0)
     limits.set("setup_ms", std::to_string(std::min(usual.setup_ms() + start_periods_ms, kDayMs)));
 }

@@ -101,6 +101,7 @@ std::vector<CrashPoint> with_distinct_stacks_first(const std::vector<CrashPoint>
 Scenario without_doses(const Scenario& scenario, uint64_t seed) {
   Scenario calm = resolve(scenario, seed);
   calm.data.mutable_faults()->clear_dose();
+  calm.data.mutable_faults()->clear_long_outage();
   return calm;
 }
 

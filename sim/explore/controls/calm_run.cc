@@ -25,7 +25,8 @@ bool fails_every_seed(const Scenario& scenario, const RunResult& result) {
   if (result.verdict != Verdict::kInconclusive)
     return result.verdict == Verdict::kViolation || result.verdict == Verdict::kLiveness;
   const auto is_about_faults = [](const std::string& drawn) {
-    return drawn.starts_with("faults.") || drawn.starts_with("limits.progress_ms=");
+    return drawn.starts_with("faults.") || drawn.starts_with("limits.progress_ms=") ||
+           drawn.starts_with("limits.finish_ms=") || drawn.starts_with("workload.operations=");
   };
   return result.diagnosis.cause >= Cause::kExit &&
          std::ranges::all_of(scenario.data.drawn(), is_about_faults);

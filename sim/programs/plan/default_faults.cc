@@ -150,8 +150,8 @@ StatedFields::StatedFields(const run::Scenario& data, std::span<const std::strin
   const run::Limits& limits = data.limits();
   fault_times = data.faults().has_end_ms() || data.faults().has_long_outage() ||
                 is_set("faults.end_ms") || is_set("faults.long_outage") || is_set("faults.dose");
-  // Beside a positive look_again_ms, a bound only says when the first look is.
-  bounds = (limits.look_again_ms() == 0 &&
+  // Beside look_again_ms, a bound only says when the first look is.
+  bounds = (!limits.has_look_again_ms() &&
             (limits.has_progress_ms() || limits.has_finish_ms() || limits.has_settle_ms())) ||
            is_set("limits.progress_ms") || is_set("limits.finish_ms") || is_set("limits.settle_ms");
   operations = data.workload().has_operations() || is_set("workload.operations");

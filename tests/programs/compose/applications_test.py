@@ -138,8 +138,8 @@ class Late(Application):
                 """)
             self.assertEqual("lost-job" in self.run_project(code), code == FOUND)
 
-    def test_only_a_set_can_be_eventual(self):
-        self.write_store("", "history: {model: counter, consistency: eventual}")
+    def test_a_queue_cannot_be_eventual(self):
+        self.write_store("", "history: {model: queue, consistency: eventual}")
         self.run_project(REFUSED)
         self.assertIn("'eventual' needs the model", self.log)
 

@@ -3,4 +3,5 @@ seedbed_python_suites(Http http_test.py
   QUICK Notation Mistakes.test_a_malformed Bugs.test_a_repeated_write
   SLOW Mistakes Bugs Features)
 seedbed_python_suites(Provoking faults_test.py
-  SLOW DefaultFaults AimedCuts Situations Traffic)
+  SLOW DefaultFaults AimedCuts Situations Traffic
+  FULL DefaultFaults.test_some_partitions)

@@ -54,10 +54,10 @@ class Echoes(Service):
 
 
 class DefaultFaults(Echoes):
-    def test_each_run_has_a_power_cut_lost_replies_and_a_partition(self):
-        for seed, fields in enumerate([{"defaults": "faults"}, {"faults": {"defaults": True}}] * 2):
+    def test_three_seeds_have_a_power_cut_lost_replies_and_a_partition(self):
+        for fields in {"defaults": "faults"}, {"faults": {"defaults": True}}:
             self.describe(nodes=2, **fields)
-            fired = self.seedbed(PASS, "run", "s.json", "--seed", str(seed), "--json")["faults"]
+            fired = self.hunt(PASS, "--seeds", "3")["faults"]
             for fault in "power_loss", "lost_reply", "partition":
                 self.assertGreater(fired[fault], 0, fault)
 

@@ -286,7 +286,9 @@ TEST(Conversation, TheWordingDoesNotDependOnWhereSegmentsEnd) {
           const std::string text = wire.send(step.from, piece);
           const size_t colon = text.find(": ");
           if (text.empty() || text.substr(0, colon).ends_with(" part")) continue;
-          joined += joined.empty() ? text : "; " + text.substr(colon + 2);
+          // A count of segments, as in "(2 behind)", does depend on them.
+          joined += joined.empty() ? text.substr(0, std::min(colon, text.find(" ("))) + ": " : "; ";
+          joined += text.substr(colon + 2);
         }
         ASSERT_EQ(joined, step.wording) << longest;
       }
