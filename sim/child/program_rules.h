@@ -51,6 +51,7 @@ struct ProgramRules {
   // --- Faults and their aftermath ---
   bool cuts_replies = false;    // the beginning of a long reply may arrive before the rest is lost
   bool spaces_queries = false;  // a query that finds rows is repeated only a few times
+  bool cuts_power_of_stopped = false;  // a power_loss strikes even if no server runs
 };
 
 // Up to release 0.4.0.
@@ -87,6 +88,7 @@ inline constexpr ProgramRules kThirdRules = [] {
   rules.explains_exits = true;
   rules.cuts_replies = true;
   rules.spaces_queries = true;
+  rules.cuts_power_of_stopped = true;
   return rules;
 }();
 

@@ -7,6 +7,7 @@
 #include "sim/core/hash.h"
 #include "sim/fault/active.h"
 #include "sim/fault/aimed_files.h"
+#include "sim/fault/effects.h"
 #include "sim/fault/program_faults.h"
 
 namespace seedbed {
@@ -210,6 +211,13 @@ bool Injector::serves(NodeId server) const {
   });
 }
 
+bool Injector::has_power(NodeId server) const {
+  return std::ranges::none_of(active_, [&](const auto& active) {
+    return active->applied && active->effects.begin == effects::crash &&
+           contains(active->fault.targets, server);
+  });
+}
+
 uint32_t Injector::down_with(const std::vector<NodeId>& targets,
                              const std::vector<NodeId>& among) const {
   uint32_t down = 0;
@@ -230,6 +238,10 @@ bool Injector::possible(const Fault& fault) const {
       std::ranges::all_of(fault.targets, is_idle))
     return false;
   if (!takes_servers(cost_of(fault))) return true;
+  // The machine of a killed or paused server still has unsynced writes to lose.
+  if (options_.programs != nullptr && options_.programs->cuts_power_of_stopped &&
+      fault.kind == FaultKind::kPowerLoss)
+    return std::ranges::any_of(fault.targets, [&](NodeId id) { return has_power(id); });
   return std::any_of(fault.targets.begin(), fault.targets.end(),
                      [&](NodeId id) { return serves(id); });
 }

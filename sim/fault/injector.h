@@ -104,6 +104,7 @@ class Injector final : public EventSink {
   bool within(const Fault& fault, const Tolerance& tolerance) const;
   // Up, and not taken by a fault that counts it as down.
   bool serves(NodeId server) const;
+  bool has_power(NodeId server) const;
   bool within_servers(const Fault& fault, const Tolerance& tolerance) const;
   bool within_disks(const Fault& fault, const Tolerance& tolerance) const;
   bool within_versions(const Fault& fault, const Tolerance& tolerance) const;

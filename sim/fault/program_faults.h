@@ -99,6 +99,7 @@ class ProgramFaults {
   std::map<uint32_t, LinkFault> reply_losses;
   std::map<uint32_t, LinkFault> http_errors;
   bool is_healed = false;
+  bool cuts_power_of_stopped = false;  // see ProgramRules
 };
 
 }  // namespace seedbed

@@ -140,18 +140,18 @@ std::string FileTree::shown(std::string text) const {
 
 // What lies under the node's own entry at `path`.
 Location FileTree::unchanged(std::string path) const {
-  const bool is_in_shared_path = is_shared(path);
-  if (own_root_ != nullptr && (!is_in_shared_path || own_root_->mount_around(path) != nullptr))
+  if (own_root_ != nullptr && (!is_shared(path) || own_root_->mount_around(path) != nullptr))
     return own_root_->find(path);
-  if (closed_ != nullptr) return on_closed_host(*closed_, std::move(path), is_in_shared_path);
-  return on_host({.path = std::move(path)});
+  if (closed_ == nullptr) return on_host({.path = std::move(path)});
+  const bool is_in_shared_path = is_shared(path);
+  return on_closed_host(*closed_, std::move(path), is_in_shared_path);
 }
 
 bool FileTree::has_unchanged(const std::string& path) const {
   if (own_root_ != nullptr) return own_root_->find(path).exists();
-  const bool is_moved =
-      closed_ != nullptr && is_within(path, std::string(ClosedEnvironment::kRoot));
-  const std::string source = is_moved ? closed_->on_host(path) : path;
+  if (closed_ == nullptr || !is_within(path, std::string(ClosedEnvironment::kRoot)))
+    return type_on_host(path) != 0;
+  const std::string source = closed_->on_host(path);
   return !source.empty() && type_on_host(source) != 0;
 }
 
@@ -250,7 +250,9 @@ Location FileTree::resolve(const std::string& path, Follow follow, const PathWal
   bool names_directory = path.ends_with('/');
   std::vector<std::string> pending;
   push_components(path, pending);
-  std::vector<Location> walked{root()};
+  std::vector<Location> walked;
+  walked.reserve(pending.size() + 1);
+  walked.push_back(root());
   for (int links = 0; !pending.empty();) {
     if (!S_ISDIR(walked.back().mode)) throw CallError{walked.back().exists() ? ENOTDIR : ENOENT};
     if (walker.require_search) walker.require_search(walked.back());

@@ -143,7 +143,9 @@ class FileTree {
   const DiskFolders& disk_folders() const { return disk_folders_; }
   // Empty if `path` does not lie on the disk.
   std::string path_on_disk(const std::string& path) const;
-  bool is_on_disk(const std::string& path) const { return !path_on_disk(path).empty(); }
+  bool is_on_disk(const std::string& path) const {
+    return !disk_folders_.empty() && !path_on_disk(path).empty();
+  }
   // Null unless other nodes use the same disk.
   FileTree* common_disk() const { return common_disk_.get(); }
   // Makes this the tree of such a disk. It cannot tell what lies under its names.

@@ -61,6 +61,15 @@ class DefaultFaults(Echoes):
             for fault in "power_loss", "lost_reply", "partition":
                 self.assertGreater(fired[fault], 0, fault)
 
+    def test_the_power_fails_under_a_stopped_server_except_under_released_rules(self):
+        for fault in "kill", "pause":
+            self.describe(faults={"begin_ms": 500, "end_ms": 3000,
+                                  "long_outage": {"fault": fault, "duration_ms": 2499},
+                                  "dose": [{"fault": "power_loss", "odds_percent": 100}]})
+            self.assertEqual(self.hunt(PASS, "--seeds", "2")["faults"]["power_loss"], 2)
+        released = self.hunt(PASS, "--seeds", "2", "--set", "options.supervision.rules=SECOND")
+        self.assertEqual(released["faults"].get("power_loss", 0), 0)
+
     def test_some_partitions_last_minutes_while_both_sides_are_asked(self):
         self.describe(nodes=2, faults={"defaults": True})
         [evidence] = self.hunt(PASS, "--seeds", "20")["evidence"]

@@ -13,6 +13,7 @@ from suite.tree import ROOT
 
 CANNOT_RUN = 4  # the exit status of the scripts in tools/dev when something is missing
 SECONDS_UNTIL_HUNG = 3600
+SCENARIOS_IN_A_CHECK = 6
 
 
 @dataclass(frozen=True)
@@ -39,12 +40,11 @@ def runner_of(preset: str) -> str:
 
 
 def comparisons(what: str, command: list[str], scenarios: list[str]) -> list[Check]:
-    """One check for each folder of scenarios. The runner compares its runs with the baseline."""
-    by_folder: dict[str, list[str]] = {}
-    for name in scenarios:
-        by_folder.setdefault(name.partition("/")[0], []).append(name)
-    return [Check(f"determinism of {folder} {what}", [*command, *names])
-            for folder, names in by_folder.items()]
+    """The runner compares its runs with the baseline. Small checks keep all processors busy."""
+    batches = [scenarios[first:first + SCENARIOS_IN_A_CHECK]
+               for first in range(0, len(scenarios), SCENARIOS_IN_A_CHECK)]
+    return [Check(f"determinism of {names[0]} to {names[-1]} {what}", [*command, *names])
+            for names in batches]
 
 
 def determinism_of_release(is_full: bool) -> list[Check]:
