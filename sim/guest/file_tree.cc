@@ -58,6 +58,7 @@ int copy_host_file(const std::string& original, const Inode& copy) {
 
 // Pushes the components of `path` so that the first one is at the back.
 void push_components(std::string_view path, std::vector<std::string>& pending) {
+  pending.reserve(pending.size() + static_cast<size_t>(std::ranges::count(path, '/')) + 1);
   while (!path.empty()) {
     const size_t slash = path.rfind('/');
     const std::string_view name = path.substr(slash + 1);
@@ -193,7 +194,8 @@ uint64_t FileTree::inode_number_at(const std::string& path) const {
 }
 
 Location FileTree::root() const {
-  return current(is_in_image() ? unchanged("/") : Location{"/", S_IFDIR | 0755});
+  if (const std::shared_ptr<Inode> copy = copy_of("/")) return with_inode("/", copy);
+  return is_in_image() ? unchanged("/") : Location{"/", S_IFDIR | 0755};
 }
 
 Location FileTree::parent_of(const Location& file) const {
