@@ -276,7 +276,8 @@ class Ci(Case):
         self.commit()
         self.run_suite("--ci", "sanitizers")
         hashes = (self.answers / "hashes").read_text()
-        self.assertEqual(sorted(re.findall(r"clang-asan.* (\w+)/calm", hashes)),
+        sanitized = " ".join(line for line in hashes.splitlines() if "clang-asan" in line)
+        self.assertEqual(sorted(re.findall(r"(\w+)/calm", sanitized)),
                          ["cache", "outbox", "raft", "saga"])
         self.assertIn("only --full sanitizes: dynamo\n", self.output)
 
