@@ -3,3 +3,5 @@ seedbed_library(servers
           seedbed::history seedbed::check seedbed::workload seedbed::run seedbed::programs
   WARM)
 target_link_libraries(seedbed_servers PRIVATE re2 $<BUILD_INTERFACE:nlohmann_json::nlohmann_json>)
+seedbed_text_files(seedbed_servers seedbed::servers runner_plugins
+  ${PROJECT_SOURCE_DIR}/sim/driver/flaky/plugins seedbed_pytest.py seedbed_node.cjs)

@@ -25,12 +25,17 @@ struct ProgramRules {
   bool places_mappings = false;        // Seedbed chooses their addresses instead of Linux
   bool has_urgent_data = false;        // of TCP
   bool has_mincore = false;
-  bool hides_landlock = false;  // its absence is not reported as an unsupported call
+  bool has_asynchronous_io = false;  // io_setup(2) and its family
+  bool knows_names_in_proc = false;  // a name that no Linux has is absent, and not unsupported
+  bool hides_landlock = false;       // its absence is not reported as an unsupported call
 
   // --- Stalls ---
   bool stalls_begin_with_faults = false;  // at faults.begin_ms, if the scenario sets it
   bool stalls_await_concurrency = false;  // none come while Go initialises its packages
+  bool stalls_await_go_test = false;  // none come in Go's test runner, or before it starts a test
   bool stalls_java = false;
+  int newest_python = 14;  // the minor version up to which frames are read
+  bool names_unread_python = false;
   bool reads_script_frames = false;  // reports have the frames and limits of Java and Python
 
   // --- Limits and checks ---
@@ -89,6 +94,11 @@ inline constexpr ProgramRules kThirdRules = [] {
   rules.cuts_replies = true;
   rules.spaces_queries = true;
   rules.cuts_power_of_stopped = true;
+  rules.has_asynchronous_io = true;
+  rules.knows_names_in_proc = true;
+  rules.stalls_await_go_test = true;
+  rules.newest_python = 15;
+  rules.names_unread_python = true;
   return rules;
 }();
 

@@ -78,7 +78,7 @@ Cycle::Confirmation Cycle::confirm(const CampaignFinding& finding, const Scenari
 Shrunk Cycle::shrink(const Reproducer& whole, const ShrinkLimits& limits) {
   ShrinkOptions options{.budget = limits.time,
                         .revision = context_.revision,
-                        .interrupted = context_.interrupted,
+                        .interrupted = [&] { return context_.interrupted() || limits.is_over(); },
                         .workers = limits.workers};
   if (!limits.file.empty()) {
     options.better = [&](Reproducer best) {

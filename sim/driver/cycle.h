@@ -43,6 +43,7 @@ class Cycle {
     std::chrono::milliseconds time = ShrinkOptions().budget;
     uint32_t workers = 1;
     std::string file = {};  // gets each smaller reproducer at once, so that a kill loses nothing
+    std::function<bool()> is_over = [] { return false; };  // a further limit
   };
 
   explicit Cycle(DriverContext context) : context_(std::move(context)) {}

@@ -137,6 +137,7 @@ void reset_after_exec(Kernel& kernel, Thread& thread, const Image& image) {
     if (!is_ignored_explicitly(action)) action = {};
   }
   process.timers.clear();
+  process.io_contexts.clear();
   process.segments.clear();
   process.address_space = thread.id = process.id;
   thread.clear_on_exit = 0;

@@ -6,6 +6,7 @@
 #include <cstring>
 #include <utility>
 
+#include "sim/core/guard.h"
 #include "sim/core/hash.h"
 #include "sim/guest/calls/futex.h"
 #include "sim/guest/net/stack.h"
@@ -222,6 +223,11 @@ void Kernel::sweep() {
   std::erase_if(threads, [](const auto& one) { return one->state == Thread::State::kFinished; });
   std::erase_if(processes,
                 [this](const auto& one) { return one->status && one->parent == outside_parent(); });
+}
+
+Kernel& newest_kernel() {
+  const ChildDoor door;
+  return *own_kernels().back();
 }
 
 }  // namespace seedbed::guest

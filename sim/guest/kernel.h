@@ -44,6 +44,7 @@ namespace seedbed::guest {
 
 class Breakpoints;
 class Instruments;
+class TestGate;
 
 // Below the size from which a JVM takes a collector with many threads.
 inline constexpr uint64_t kMachineMemoryBytes = uint64_t{1536} << 20;
@@ -133,6 +134,14 @@ struct MappedFile {
   int64_t host_descriptor = -1;
 };
 
+// A context of io_setup(2).
+struct IoContext {
+  size_t capacity = 0;
+  std::string events = {};  // an io_event for each request that is complete
+  // By thread: how many requests of its current io_submit(2) are complete.
+  std::map<int, int64_t> submitted = {};
+};
+
 // A description with O_ASYNC.
 struct SignalDrivenIo {
   std::weak_ptr<Description> description;
@@ -157,6 +166,7 @@ struct Process {
   MappedFile mapped_file;
   std::shared_ptr<Breakpoints> breakpoints;                    // of its address space
   std::map<Address, std::shared_ptr<SharedSegment>> segments;  // attached with shmat(2)
+  std::map<Address, IoContext> io_contexts;
   std::string directory;
   std::string executable;
   std::string auxiliary_vector;
@@ -362,6 +372,7 @@ struct Kernel {
   }
   std::shared_ptr<Instruments> instruments;  // may be null
   CallObserver* observer = nullptr;
+  TestGate* test_gate = nullptr;
   int commands_started = 0;
 
   Thread* current = nullptr;     // the thread that ran last
@@ -392,5 +403,6 @@ struct Kernel {
 
 // The kernels whose programs this process supervises, the oldest first.
 std::vector<Kernel*> own_kernels();
+Kernel& newest_kernel();
 
 }  // namespace seedbed::guest

@@ -9,18 +9,10 @@ target_link_libraries(seedbed_programs PRIVATE
   re2 sodium z $<BUILD_INTERFACE:nlohmann_json::nlohmann_json>)
 
 # Every node finds the Python library in /proc/seedbed, so its text is compiled in.
-set(python_modules "")
-foreach(module seedbed seedbed_client seedbed_kit seedbed_server http_kit/seedbed_http
-               http_kit/seedbed_http_request http_kit/seedbed_http_session
-               http_kit/seedbed_http_setup http_kit/seedbed_json_path)
-  set(file ${PROJECT_SOURCE_DIR}/nodes/python/${module}.py)
-  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${file})
-  file(READ ${file} text)
-  get_filename_component(name ${file} NAME)
-  string(APPEND python_modules "{\"${name}\", R\"python(${text})python\"},\n")
-endforeach()
-configure_file(node/python_library.cc.in python_library.cc @ONLY)
-target_sources(seedbed_programs PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/python_library.cc)
+seedbed_text_files(seedbed_programs seedbed::programs python_library
+  ${PROJECT_SOURCE_DIR}/nodes/python seedbed.py seedbed_client.py seedbed_kit.py seedbed_server.py
+  http_kit/seedbed_http.py http_kit/seedbed_http_request.py http_kit/seedbed_http_session.py
+  http_kit/seedbed_http_setup.py http_kit/seedbed_json_path.py)
 
 # A released target, whose contents are now part of this one.
 add_library(seedbed_supervision INTERFACE)

@@ -297,7 +297,7 @@ void validate_fields(const Scenario& scenario, const PlaceOfField& place_of) {
   validate_network(data.network(), check);
   validate_disk(data.disk(), check);
   validate_clocks(data.clocks(), check);
-  if (const std::string& date = data.clocks().start_date(); !date.empty() && !midnight_of(date)) {
+  if (const std::string& date = data.clocks().start_date(); !date.empty() && !time_of_date(date)) {
     check.fail(
         "clocks.start_date",
         fmt::format("clocks.start_date: '{}' is no day from 1971 to 2200, such as 2026-05-31",

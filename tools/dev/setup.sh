@@ -18,7 +18,7 @@ packages_quick=(ccache gdb musl-tools procps python3-redis python3-venv python3-
 # A pass holds only for the same packages, so the linters must not install theirs during the run.
 packages_ci=(clang libclang-rt-dev clang-tidy clang-format-14 checkstyle shellcheck valgrind
   g++-aarch64-linux-gnu libbenchmark-dev libraft-dev chromium python3-psycopg2 libicu72 libxml2
-  tzdata)
+  tzdata junit5)
 packages_full=(file dpkg-dev iproute2 e2fsprogs xfsprogs etcd-client python3-etcd3 rsync
   libmunge2 libhwloc15 libnuma1 liblz4-1)
 # Installing these would start a service, so the tests get their programs by unpack_servers().

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "protocols/servers/exec/host.h"
+#include "protocols/servers/exec/runner_link.h"
 #include "sim/check/compat/stored_sentence.h"
 #include "sim/child/stderr_summary.h"
 #include "sim/programs/checks/refusals.h"
@@ -26,6 +27,8 @@ class ExecCheck final : public Checker {
     refusals_.on_event(event);
     if (event.kind == EventKind::kChoice && event.name == exec_names::kOutput)
       output_.append(event.bytes);
+    if (event.kind == EventKind::kChoice && event.name == exec_names::kTestReport)
+      test_report_ = event.bytes;
     has_exited_ |= event.kind == EventKind::kChoice && event.name == exec_names::kExit;
     std::optional<programs::Breakdown> breakdown = dialect_.read(event);
     if (!breakdown) return;
@@ -41,6 +44,7 @@ class ExecCheck final : public Checker {
                         .output = stderr_summary(breakdown->output),
                         .process_end = process_end_in(breakdown->what)};
     if (!diagnosis.process_end.empty()) programs::read_crash_report(output_.last(), diagnosis);
+    if (!diagnosis.process_end.empty()) read_test_report(test_report_, diagnosis);
     conclude(is_tested ? CheckStatus::kViolation : CheckStatus::kInconclusive, message,
              refusals_.suspects(event.node, *breakdown), event.index,
              {.diagnosis = std::move(diagnosis)});
@@ -62,6 +66,7 @@ class ExecCheck final : public Checker {
   programs::Dialect dialect_;
   programs::Refusals refusals_;
   programs::OutputTail output_;
+  std::string test_report_;
   bool has_exited_ = false;
   bool has_broken_down_ = false;
 };

@@ -6,6 +6,7 @@
 #include <csignal>
 #include <utility>
 
+#include "protocols/servers/exec/runner_link.h"
 #include "protocols/servers/exec/start_pause.h"
 #include "protocols/servers/servers.pb.h"
 #include "sim/guest/deadlock.h"
@@ -30,19 +31,22 @@ class ExecHost final : public Process {
            std::shared_ptr<CommandStart> start)
       : env_(env),
         options_(setup.options_as<wire::Options>().exec()),
-        pause_(std::move(start)),
+        start_(std::move(start)),
+        pause_(start_),
         machine_(env, setup, std::move(run)) {}
 
   void start() override {
     machine_.boot();
     machine_.guest().watch_for_lock_cycles();
     pause_.prepare(machine_);
+    if (!options_.runner().empty()) runner_.emplace(options_, start_);
     start_command();
     await_exit();
     // The stalls of the remaining processes are reported when those end.
     machine_.send_signal(*job_, SIGKILL);
     machine_.wait_until([this] { return job_->has_ended; }, kTimeToKill);
     emit(exec_names::kExit, *job_->status, "");
+    if (runner_) runner_->conclude(machine_, job_->succeeded());
     if (!job_->succeeded())
       machine_.break_down({.cause = Cause::kExit, .what = guest::describe_status(*job_->status)});
     machine_.end_run();
@@ -59,6 +63,8 @@ class ExecHost final : public Process {
       ++slices_;
       emit_output();
       if (pause_.begins()) env_.spawn("end of the start", [this] { end_start(); });
+      if (runner_ && runner_->asks_for_test())
+        env_.spawn("choice of the test", [this] { runner_->choose_test(env_); });
     };
   }
 
@@ -103,7 +109,10 @@ class ExecHost final : public Process {
   }
 
   void emit_output() {
-    for (const auto& [descriptor, bytes] : output_) emit(exec_names::kOutput, descriptor, bytes);
+    for (auto& [descriptor, bytes] : output_) {
+      if (runner_) runner_->read_output(bytes);
+      emit(exec_names::kOutput, descriptor, bytes);
+    }
     output_.clear();
     if (printed_bytes_ <= machine_.shared().options.limits.output_bytes) return;
     machine_.break_down({.cause = Cause::kFlood,
@@ -120,7 +129,9 @@ class ExecHost final : public Process {
   std::vector<std::pair<int, std::string>> output_;  // of this slice, with the descriptors
   uint64_t printed_bytes_ = 0;
   uint64_t slices_ = 0;
+  std::shared_ptr<CommandStart> start_;
   StartPause pause_;
+  std::optional<RunnerLink> runner_;
   programs::Machine machine_;
   std::shared_ptr<programs::Job> job_;
 };
@@ -136,6 +147,8 @@ std::optional<Objection> objection_to_exec(const Setup& setup) {
     return Objection{"options.exec", "options.exec is for a single node without a set-up"};
   if (exec.time_limit_ms() < 1 || exec.output_limit_mib() < 1)
     return Objection{"options.exec", "options.exec needs time_limit_ms and output_limit_mib"};
+  if (exec_names::has_plugin(exec.runner()) && exec.seeds_per_start() > 1)
+    return Objection{"options.exec.runner", "this options.exec.runner needs seeds_per_start = 1"};
   if (exec.seeds_per_start() < 0)
     return Objection{"options.exec.seeds_per_start", "options.exec.seeds_per_start is negative"};
   return std::nullopt;

@@ -30,6 +30,8 @@ struct ExecWatcher final : EventSink {
       run.exit_code = WIFEXITED(value) ? WEXITSTATUS(value) : 128 + WTERMSIG(value);
     } else if (event.name == exec_names::kThreads) {
       run.threads = event.bytes;
+    } else if (event.name == exec_names::kTestReport) {
+      run.test_report = event.bytes;
     } else if (event.name == kStallEvent) {
       run.stalls.emplace_back(event.bytes);
     }
@@ -51,6 +53,14 @@ std::vector<std::string> ObservedRun::refused_calls() const {
     for (const Fact& refusal : check.facts) calls.push_back(refusal.text);
   }
   return calls;
+}
+
+std::string ObservedRun::printed(int descriptor) const {
+  std::string text;
+  for (const auto& [target, bytes] : output) {
+    if (descriptor == 0 || descriptor == target) text += bytes;
+  }
+  return text;
 }
 
 ObservedRun observe_run(Scenario scenario, uint64_t seed, const run::Script* script,

@@ -16,12 +16,15 @@ namespace seedbed {
 struct ObservedRun {
   // The refused system calls that may explain a failure, the latest first.
   std::vector<std::string> refused_calls() const;
+  // What the command has printed to that descriptor, or to both if it is 0.
+  std::string printed(int descriptor = 0) const;
 
   RunResult result;
   std::optional<int> exit_code;  // 128 + the signal that killed the command; nothing: no exit
   std::vector<std::pair<int, std::string>> output;  // in order, with the descriptors
   std::vector<std::string> stalls;                  // a sentence each
   std::string threads;                              // at a deadlock or the time limit
+  std::string test_report;                          // of a suite's runner
 };
 
 // What the user wants of the one run that is shown.

@@ -5,16 +5,22 @@
 #include <algorithm>
 #include <cstdlib>
 #include <filesystem>
+#include <set>
 
 #include "sim/child/runtimes.h"
 #include "sim/core/check.h"
 #include "sim/core/stall_event.h"
 #include "sim/driver/cycle.h"
 #include "sim/driver/files/write_back.h"
+#include "sim/driver/flaky/time_budget.h"
+#include "sim/driver/flaky/write_order.h"
 #include "sim/explore/reproducer/replay/byte_comparison.h"
 #include "sim/explore/reproducer/replay/differences.h"
+#include "sim/explore/reproducer/replay/failure_identity.h"
 #include "sim/explore/reproducer/replay/limit_endings.h"
 #include "sim/explore/twice.h"
+#include "sim/programs/plan/options.pb.h"
+#include "sim/programs/plan/program_plan.h"
 #include "sim/report/text.h"
 #include "sim/run/qualification.h"
 #include "sim/run/roles/exec_names.h"
@@ -22,6 +28,11 @@
 
 namespace seedbed {
 namespace {
+
+// A TimeBudget ends it sooner.
+constexpr std::chrono::hours kLongestShrinking{24 * 365};
+// Without --keep-going, a hunt that has its failure tries only so many seeds for another.
+constexpr uint64_t kMaxSeedsBelowMargin = 100;
 
 uint64_t choices_at(const Reproducer& reproducer, std::string_view site) {
   const auto& choices = reproducer.script.choice();
@@ -34,6 +45,18 @@ void note_limitations(CommandResult& report, const Scenario& scenario, const Tal
   for (const ProbeSpec& probe : scenario.protocol->probes) {
     if (const auto sentence = qualification(probe, probes)) report.notes.push_back(*sentence);
   }
+}
+
+// Hunts for at most `time`, if that is set, and subtracts what it has taken.
+CampaignResult hunt_within(std::optional<std::chrono::milliseconds>& time, Cycle& cycle,
+                           CampaignOptions options) {
+  options.time = time;
+  const Duration begin = coarse_real_time();
+  CampaignResult result = cycle.hunt(std::move(options));
+  if (time)
+    *time -=
+        std::min(*time, std::chrono::ceil<std::chrono::milliseconds>(coarse_real_time() - begin));
+  return result;
 }
 
 class FailureSearch {
@@ -63,11 +86,16 @@ class FailureSearch {
     return std::move(report_);
   }
 
+  const std::vector<CampaignFinding>& findings() const { return hunted_.findings; }
+  // What remains of --time after the seeds.
+  std::optional<std::chrono::milliseconds> time_left() const { return time_left_; }
+
  private:
   void run_seeds() {
     CampaignOptions covered = options_.hunt;
     own_inputs(covered.scenarios.front()).block_watcher = options_.coverage;
-    hunted_ = cycle_.hunt(covered);
+    time_left_ = covered.time;
+    hunted_ = hunt_within(time_left_, cycle_, covered);
     report_.runs = hunted_.runs;
     for (const CampaignFinding& finding : hunted_.findings) {
       if (tells_of_a_bug(finding) && (options_.keeps_going || report_.failing_seeds.empty()))
@@ -116,6 +144,7 @@ class FailureSearch {
   void report_failure(const CampaignFinding& finding) {
     report_.outcome = classify(finding);
     report_.seed = finding.seed;
+    report_.identity = failure_name_of(finding.check, finding.diagnosis);
     report_.headline = fmt::format("seed {} fails: {}", finding.seed, finding.message);
     if (options_.keeps_going) {
       report_.notes.push_back(fmt::format("{} of {} failed.", report_.failing_seeds.size(),
@@ -146,6 +175,15 @@ class FailureSearch {
     keep(*reproducer);
     if (choices_at(*reproducer, kStallEvent) == 0 && options_.shrinks && !context_.interrupted())
       explain_without_stalls(*reproducer);
+    if (options_.shrinks && !context_.interrupted()) note_swapped_writes(*reproducer);
+  }
+
+  void note_swapped_writes(Reproducer calm) {
+    if (calm.script.choice().empty()) return;
+    calm.script.clear_choice();
+    const std::string sentence =
+        swapped_writes(report_.run->result, [&] { return replay(cycle_.runner(), calm); });
+    if (!sentence.empty()) report_.notes.push_back(sentence);
   }
 
   // Nothing if none is wanted, or if the failure does not repeat.
@@ -158,10 +196,11 @@ class FailureSearch {
     if (!whole) return std::nullopt;
     report_.is_shrunk = size_of(*whole).faults == 0;
     if (!shrinks || report_.is_shrunk) return whole;
-    const auto deadline = std::chrono::steady_clock::now() + options_.shrink_time;
+    TimeBudget budget(options_.shrink_time);
     // The experiments with the remaining stalls get at least a third of the time.
-    Shrunk shrunk = cycle_.shrink(
-        *whole, {.time = options_.shrink_time * 2 / 3, .workers = options_.hunt.workers});
+    Shrunk shrunk = cycle_.shrink(*whole, {.time = kLongestShrinking,
+                                           .workers = options_.hunt.workers,
+                                           .is_over = [&] { return budget.has_used_thirds(2); }});
     report_.is_shrunk = shrunk.complete;
     if (!shrunk.failure.empty()) {
       report_.notes.push_back(fmt::format("The run was not shrunk: {}.", shrunk.failure));
@@ -171,13 +210,13 @@ class FailureSearch {
       report_.notes.push_back(fmt::format("Shrinking ended early, after {} (--shrink-time).",
                                           count_text(shrunk.runs, "run")));
     }
-    if (choices_at(shrunk.best, kStallEvent) > 0) shorten_stalls(shrunk.best, deadline);
+    if (choices_at(shrunk.best, kStallEvent) > 0) shorten_stalls(shrunk.best, budget);
     return shrunk.best;
   }
 
-  void shorten_stalls(Reproducer& reproducer, std::chrono::steady_clock::time_point deadline) {
+  void shorten_stalls(Reproducer& reproducer, TimeBudget& budget) {
     const StallAnalysis analysis = analyse_stalls(cycle_.runner(), reproducer, [&] {
-      return context_.interrupted() || std::chrono::steady_clock::now() >= deadline;
+      return context_.interrupted() || budget.has_used_thirds(3);
     });
     report_.kind = analysis.kind;
     report_.evidence = analysis.evidence;
@@ -263,13 +302,113 @@ class FailureSearch {
   CampaignResult hunted_;
   Cycle cycle_;
   CommandResult report_;
+  std::optional<std::chrono::milliseconds> time_left_;
+};
+
+// Adds the different failures of a hunt to its first one, and hunts below each tight timeout.
+class OtherFailures {
+ public:
+  OtherFailures(CommandResult& first, Scenario scenario, FailureSearchOptions options,
+                const DriverContext& context)
+      : first_(first),
+        scenario_(std::move(scenario)),
+        options_(std::move(options)),
+        context_(context) {
+    note(first);
+  }
+
+  void search(const std::vector<CampaignFinding>& findings) {
+    // Otherwise, which later seeds have run depends on the workers.
+    if (options_.keeps_going) explain_new(findings, {first_.identity});
+    while (margin_us_ > 0 && !context_.interrupted() && options_.hunt.time != 0ms) {
+      max_stall_ms_ = max_stall_below(std::exchange(margin_us_, 0), scenario_);
+      if (max_stall_ms_ == 0) return;
+      set_field(scenario_, setting_of_max_stall(max_stall_ms_));
+      hunt_below_margin();
+    }
+  }
+
+ private:
+  void note(const CommandResult& failure) {
+    const bool is_tight = failure.kind == FailureKind::kTightTimeout;
+    (is_tight ? tight_ : settled_).insert(failure.identity);
+    if (is_tight && (margin_us_ == 0 || failure.shortest_stall_us < margin_us_))
+      margin_us_ = failure.shortest_stall_us;
+  }
+
+  void hunt_below_margin() {
+    CampaignOptions hunt = options_.hunt;
+    hunt.scenarios = {scenario_};
+    hunt.judge_coverage = false;
+    if (!options_.keeps_going) hunt.seeds = std::min(hunt.seeds, kMaxSeedsBelowMargin);
+    Cycle cycle(context_);
+    const CampaignResult result = hunt_within(options_.hunt.time, cycle, hunt);
+    first_.notes.push_back(fmt::format(
+        "The hunt went on with stalls of at most {} ms: {} of {} passed.", max_stall_ms_,
+        result.endings[Verdict::kPass], count_text(result.runs, "seed")));
+    explain_new(result.findings, settled_);
+  }
+
+  void explain_new(const std::vector<CampaignFinding>& findings, std::set<std::string> known) {
+    for (const CampaignFinding& finding : findings) {
+      const std::string name = failure_name_of(finding.check, finding.diagnosis);
+      if (context_.interrupted() || !tells_of_a_bug(finding) || !known.insert(name).second)
+        continue;
+      CommandResult other = FailureSearch(scenario_, options_for(finding), context_).search();
+      // A race may end in the same assertion as a timeout.
+      if (tight_.contains(name) && other.kind != FailureKind::kRace) {
+        std::error_code ignored;
+        std::filesystem::remove(other.reproducer, ignored);
+        continue;
+      }
+      other.max_stall_ms = max_stall_ms_;
+      note(other);
+      first_.others.push_back(std::move(other));
+    }
+  }
+
+  FailureSearchOptions options_for(const CampaignFinding& finding) const {
+    const size_t number = first_.others.size() + 2;
+    FailureSearchOptions options{.hunt = options_.hunt,
+                                 .shrinks = options_.shrinks && number <= kMaxExplainedFailures,
+                                 .shrink_time = options_.shrink_time};
+    options.hunt.first_seed = finding.seed;
+    options.hunt.seeds = 1;
+    options.hunt.time.reset();
+    if (options_.record) {
+      const std::filesystem::path path = *options_.record;
+      // Such a file may be the user's, or hold a failure of an earlier hunt.
+      for (size_t suffix = number; !options.record || std::filesystem::exists(*options.record);
+           ++suffix)
+        options.record = path.parent_path() / fmt::format("{}-{}{}", path.stem().string(), suffix,
+                                                          path.extension().string());
+    }
+    return options;
+  }
+
+  CommandResult& first_;
+  Scenario scenario_;
+  FailureSearchOptions options_;
+  const DriverContext& context_;
+  std::set<std::string> tight_;    // the names of the tight timeouts
+  std::set<std::string> settled_;  // and of the other failures
+  uint64_t margin_us_ = 0;         // below which no seed has run yet
+  int max_stall_ms_ = 0;
 };
 
 }  // namespace
 
 CommandResult search_for_failure(const Scenario& scenario, const FailureSearchOptions& options,
                                  const DriverContext& context) {
-  return FailureSearch(scenario, options, context).search();
+  std::optional<FailureSearch> search(std::in_place, scenario, options, context);
+  CommandResult first = search->search();
+  if (!options.seeks_others || first.outcome != SearchOutcome::kFinding) return first;
+  const std::vector<CampaignFinding> findings = search->findings();
+  FailureSearchOptions rest = options;
+  rest.hunt.time = search->time_left();
+  search.reset();  // the next runner needs the address of its stacks
+  OtherFailures(first, scenario, rest, context).search(findings);
+  return first;
 }
 
 CommandResult run_command_once(const Scenario& scenario, uint64_t seed, const run::Script* script,
@@ -283,6 +422,22 @@ CommandResult run_command_once(const Scenario& scenario, uint64_t seed, const ru
     report.headline = result.reason;
   note_limitations(report, scenario, result.probes);
   return report;
+}
+
+std::string failure_name_of(const std::string& check, const Diagnosis& diagnosis) {
+  return to_string(identity_of(check, diagnosis)) +
+         (diagnosis.place.empty() ? "" : " (" + diagnosis.place + ")");
+}
+
+int max_stall_below(uint64_t margin_us, Scenario scenario) {
+  constexpr uint64_t kStallsInMargin = 4;
+  const int below = std::max(static_cast<int>(margin_us / 1000 / kStallsInMargin), 1);
+  const auto& settings = programs::options_of_servers(scenario)->supervision();
+  return !settings.has_max_stall_ms() || below < settings.max_stall_ms() ? below : 0;
+}
+
+std::string setting_of_max_stall(int max_stall_ms) {
+  return fmt::format("options.supervision.max_stall_ms={}", max_stall_ms);
 }
 
 }  // namespace seedbed

@@ -30,14 +30,19 @@ struct CommandResult {
   std::string evidence;             // of `kind`, as sentences
   uint64_t shortest_stall_us = 0;   // the longest of the shortened stalls; 0 if it is unknown
   std::vector<std::string> notes;
-  std::string reproducer;  // a path
+  std::string reproducer;             // a path
+  std::string identity;               // of the failure, as failure_name_of() gives it
+  int max_stall_ms = 0;               // with which the seed fails; 0: the scenario's own
+  std::vector<CommandResult> others;  // the hunt's different failures
 };
 
 struct FailureSearchOptions {
   CampaignOptions hunt;      // the seeds, the workers and the limits
   bool keeps_going = false;  // after the first failing seed
   bool shrinks = true;
-  std::chrono::milliseconds shrink_time = std::chrono::seconds(30);
+  bool seeks_others = true;
+  // Elapsed time. None: a fixed processor time, which a busy machine does not use up.
+  std::optional<std::chrono::milliseconds> shrink_time = {};
   std::optional<std::string> record = {};  // the reproducer's path; none: a new temporary folder
   std::shared_ptr<const explore::TestBuild> build = {};  // for the reproducer; may be null
   RunDisplay display = {};
@@ -51,5 +56,17 @@ CommandResult search_for_failure(const Scenario& scenario, const FailureSearchOp
 // Blocks. One run, without a search. `script` may be null.
 CommandResult run_command_once(const Scenario& scenario, uint64_t seed, const run::Script* script,
                                const RunDisplay& display);
+
+// So many different failures of one test are shrunk.
+inline constexpr size_t kMaxExplainedFailures = 5;
+
+// The failure's identity and its line, which is the same within one hunt.
+std::string failure_name_of(const std::string& check, const Diagnosis& diagnosis);
+
+// The max_stall_ms with which stalls rarely add up to a test's margin. 0 unless that is less than
+// the limit of `scenario`.
+int max_stall_below(uint64_t margin_us, Scenario scenario);
+// The argument of --set.
+std::string setting_of_max_stall(int max_stall_ms);
 
 }  // namespace seedbed

@@ -16,8 +16,6 @@
 namespace seedbed::guest {
 namespace {
 
-constexpr uint32_t kTransferFlags = RWF_HIPRI | RWF_DSYNC | RWF_SYNC | RWF_APPEND;
-
 // Waits as `wait` says, unless the descriptor forbids it.
 Outcome wait_unless_nonblocking(const Call& call, const Description& description, Wait wait) {
   wait.on_signal = Wait::OnSignal::kRestart;
@@ -77,38 +75,6 @@ void require_alignment(const OpenFile& file, const Buffers& buffers, uint64_t of
   }
 }
 
-Outcome read_descriptor(const Call& call, const Buffers& buffers, Start start = std::nullopt) {
-  const std::shared_ptr<OpenFile> file = open_file_of(call, call.integer(0));
-  if (file == nullptr) {
-    if (start) return -ESPIPE;
-    const bool is_socket = call.description(call.integer(0))->type() == S_IFSOCK;
-    return is_socket ? read_socket(call, buffers) : read_stream(call, buffers);
-  }
-  if (!file->can_read()) return -EBADF;
-  if (S_ISDIR(file->type())) return -EISDIR;
-  const ByteRange range{start.value_or(file->position), total_size(buffers)};
-  if (range.size == 0 || ((file->flags & O_DIRECT) != 0 && range.offset >= file->size())) return 0;
-  require_alignment(*file, buffers, range.offset);
-  if (!file->handle().is_cached(range)) return file->handle().load(call, range);
-  const std::string bytes = file->handle().read(call, range);
-  scatter(call, buffers, bytes);
-  file->note_read(call, start, bytes.size());
-  return std::ssize(bytes);
-}
-
-Outcome write_descriptor(const Call& call, const Buffers& buffers, Start start = std::nullopt,
-                         int flags = 0) {
-  const std::shared_ptr<OpenFile> file = open_file_of(call, call.integer(0));
-  if (file == nullptr) {
-    if (start) return -ESPIPE;
-    const bool is_socket = call.description(call.integer(0))->type() == S_IFSOCK;
-    return is_socket ? write_socket(call, buffers) : write_stream(call, buffers);
-  }
-  if (!file->can_write()) return -EBADF;
-  require_alignment(*file, buffers, file->offset_of_write(start, flags));
-  return write_to_file(call, file, gather(call, buffers), start, flags);
-}
-
 Outcome sys_lseek(const Call& call) {
   open_file_of(call, call.integer(0));  // the size may be that of a copy by now
   if (static_cast<uint32_t>(call[2]) > SEEK_HOLE) return -EINVAL;
@@ -150,6 +116,37 @@ Outcome sys_pwritev(const Call& call) {
 }
 
 }  // namespace
+
+Outcome read_descriptor(const Call& call, const Buffers& buffers, Start start) {
+  const std::shared_ptr<OpenFile> file = open_file_of(call, call.integer(0));
+  if (file == nullptr) {
+    if (start) return -ESPIPE;
+    const bool is_socket = call.description(call.integer(0))->type() == S_IFSOCK;
+    return is_socket ? read_socket(call, buffers) : read_stream(call, buffers);
+  }
+  if (!file->can_read()) return -EBADF;
+  if (S_ISDIR(file->type())) return -EISDIR;
+  const ByteRange range{start.value_or(file->position), total_size(buffers)};
+  if (range.size == 0 || ((file->flags & O_DIRECT) != 0 && range.offset >= file->size())) return 0;
+  require_alignment(*file, buffers, range.offset);
+  if (!file->handle().is_cached(range)) return file->handle().load(call, range);
+  const std::string bytes = file->handle().read(call, range);
+  scatter(call, buffers, bytes);
+  file->note_read(call, start, bytes.size());
+  return std::ssize(bytes);
+}
+
+Outcome write_descriptor(const Call& call, const Buffers& buffers, Start start, int flags) {
+  const std::shared_ptr<OpenFile> file = open_file_of(call, call.integer(0));
+  if (file == nullptr) {
+    if (start) return -ESPIPE;
+    const bool is_socket = call.description(call.integer(0))->type() == S_IFSOCK;
+    return is_socket ? write_socket(call, buffers) : write_stream(call, buffers);
+  }
+  if (!file->can_write()) return -EBADF;
+  require_alignment(*file, buffers, file->offset_of_write(start, flags));
+  return write_to_file(call, file, gather(call, buffers), start, flags);
+}
 
 Buffers read_buffers(const Call& call, Address address, size_t count) {
   if (count > IOV_MAX) throw CallError{EINVAL};

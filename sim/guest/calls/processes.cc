@@ -39,6 +39,7 @@ Process& add_child_process(const Call& call, int id, uint64_t flags) {
   child.signals.clear();
   child.alarm.reset();
   child.timers.clear();
+  child.io_contexts.clear();
   child.started = call.kernel.now();
   child.parent_thread = call.thread.id;
   child.parent_death_signal = 0;

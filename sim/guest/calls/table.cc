@@ -6,6 +6,7 @@
 #include "sim/core/check.h"
 #include "sim/core/hash.h"
 #include "sim/guest/signals.h"
+#include "sim/guest/stalls/test_gate.h"
 #include "sim/guest/strace/strace.h"
 
 namespace seedbed::guest {
@@ -36,14 +37,16 @@ Handle handler_of(const Call& call) {
 }  // namespace
 
 std::vector<Family> common_families() {
-  return {attribute_calls(),  clock_calls(),         descriptor_calls(), directory_calls(),
-          entropy_calls(),    epoll_calls(),         exec_calls(),       extended_attribute_calls(),
-          file_calls(),       futex_calls(),         io_calls(),         lock_calls(),
-          machine_calls(),    mapping_calls(),       metadata_calls(),   name_calls(),
-          pipe_calls(),       poll_calls(),          prctl_calls(),      process_calls(),
-          scheduling_calls(), shared_memory_calls(), signal_calls(),     socket_calls(),
-          socket_io_calls(),  socket_option_calls(), splice_calls(),     sync_calls(),
-          timer_calls(),      user_calls(),          wait_calls(),       watch_calls()};
+  return {
+      attribute_calls(),      clock_calls(),         descriptor_calls(), directory_calls(),
+      entropy_calls(),        epoll_calls(),         exec_calls(),       extended_attribute_calls(),
+      file_calls(),           futex_calls(),         io_calls(),         lock_calls(),
+      machine_calls(),        mapping_calls(),       metadata_calls(),   name_calls(),
+      pipe_calls(),           poll_calls(),          prctl_calls(),      process_calls(),
+      scheduling_calls(),     shared_memory_calls(), signal_calls(),     socket_calls(),
+      socket_io_calls(),      socket_option_calls(), splice_calls(),     sync_calls(),
+      timer_calls(),          user_calls(),          wait_calls(),       watch_calls(),
+      asynchronous_io_calls()};
 }
 
 void Kernel::log_call(Thread& thread, int64_t result) {
@@ -58,6 +61,7 @@ void handle_call(Kernel& kernel, Thread& thread) {
   Call call(kernel, thread, registers.call());
   call.handler = handler_of(call);
   if (kernel.observer != nullptr) kernel.observer->before_call(call);
+  if (kernel.test_gate != nullptr) kernel.test_gate->before_call(call);
   ++kernel.calls;
   if (kernel.options.log != nullptr) {
     thread.logged = {.time = kernel.now() - kernel.options.uptime_offset,

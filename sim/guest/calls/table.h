@@ -16,6 +16,7 @@ struct Handler {
 };
 using Family = std::vector<Handler>;
 
+Family asynchronous_io_calls();
 Family attribute_calls();
 Family clock_calls();
 Family descriptor_calls();

@@ -68,7 +68,8 @@ void fill_table(Binary& binary, CodeTable& table) {
   }
 }
 
-std::vector<uint32_t> concurrency_starts_in(Binary& binary, const std::vector<CodeSite>& sites) {
+std::vector<uint32_t> concurrency_starts_in(Binary& binary, const std::vector<CodeSite>& sites,
+                                            uint32_t& main_site) {
   constexpr uint8_t kDirectCall = 0xe8;
   constexpr uint64_t kCallBytes = 5;
   std::optional<uint64_t> main_offset;
@@ -90,11 +91,22 @@ std::vector<uint32_t> concurrency_starts_in(Binary& binary, const std::vector<Co
     }
     const bool is_main = site.offset == main_offset;
     if (spawns || is_main) starts.push_back(i);
+    if (is_main) main_site = i;
     has_main |= is_main;
     ++i;
   }
   if (!has_main || spawners.empty()) starts.clear();
   return starts;
+}
+
+std::vector<AddressRange> go_test_runner_in(Binary& binary) {
+  std::vector<AddressRange> ranges;
+  for (const GoFunction& function : binary.go().functions()) {
+    if (!binary.go().name_of(function).starts_with("testing.")) continue;
+    if (const std::optional<uint64_t> offset = binary.file.offset_of_code(function))
+      ranges.push_back({*offset, *offset + function.size()});
+  }
+  return ranges;
 }
 
 CodeTable load_or_make_table(Binary& binary) {
@@ -109,7 +121,9 @@ CodeTable load_or_make_table(Binary& binary) {
     fill_table(binary, table);
     store_table(table);
   }
-  if (table.is_go) table.concurrency_starts = concurrency_starts_in(binary, table.sites);
+  if (!table.is_go) return table;
+  table.concurrency_starts = concurrency_starts_in(binary, table.sites, table.main_site);
+  table.test_runner = go_test_runner_in(binary);
   return table;
 }
 

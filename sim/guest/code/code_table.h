@@ -10,6 +10,8 @@
 #include <string>
 #include <vector>
 
+#include "sim/guest/code/address_range.h"
+
 namespace seedbed::guest {
 
 struct CodeSite {
@@ -34,6 +36,9 @@ struct CodeTable {
   // Of a Go program: the indices of the sites at its `go` statements and at the entry of main.main,
   // in order. Until it reaches one, its own code has a single goroutine. Empty for any other file.
   std::vector<uint32_t> concurrency_starts;
+  uint32_t main_site = 0;  // the one among them that is in main.main
+  // Of a test binary of Go: the offsets of the functions of the package `testing`, in order.
+  std::vector<code::AddressRange> test_runner;
   // Why the file's code has no sites; otherwise empty.
   std::string obstacle;
 };

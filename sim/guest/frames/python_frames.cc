@@ -36,7 +36,9 @@ constexpr PythonLayout kPythonLayouts[] = {
     {11, 40, 0, 16, 8, 152, 56, 48, 32, 56, 112, 128, 136, 72, 184},
     {12, 40, 0, 72, 8, 136, 56, 8, 0, 56, 112, 128, 136, 68, 192},
     {13, 40, 64, 72, 168, 192, 184, 232, 240, 248, 280, 296, 304, 312, 344},
-    {14, 40, 64, 72, 192, 216, 208, 256, 264, 272, 320, 336, 344, 352, 384}};
+    {14, 40, 64, 72, 192, 216, 208, 256, 264, 272, 320, 336, 344, 352, 384},
+    {15, 40, 64, 72, 192, 240, 208, 320, 328, 336, 384, 400, 408, 416, 448}};
+constexpr uint64_t kPositionOfFreeThreaded = 16;
 
 // Positions in every object, and in those of the types `bytes` and `str`.
 constexpr uint64_t kPyObjectType = 8;
@@ -188,6 +190,21 @@ bool is_python_library(std::string_view path) {
   return std::ranges::any_of(kParts, [&](auto part) { return path.find(part) != path.npos; });
 }
 
+std::string unreadable_python(const Tracee& tracee, const std::vector<Frame>& native,
+                              int newest_version) {
+  const auto python = std::ranges::find_if(native, is_in_python);
+  if (python == native.end()) return "";
+  const ProcessMemory memory(tracee);
+  const int version = python_minor_version(memory, *python);
+  if (version == 0) return "Python 3.8 or older";
+  std::string name = "Python 3." + std::to_string(version);
+  if (version > newest_version || !python_layout(memory, *python)) return name;
+  const bool is_free_threaded =
+      version >= kFirstPythonWithOffsets &&
+      memory.word(exported_variable(*python, "_PyRuntime") + kPositionOfFreeThreaded) != 0;
+  return is_free_threaded ? "free-threaded " + name : "";
+}
+
 std::vector<ScriptFrame> python_frames_of(const Tracee& tracee, const std::vector<Frame>& native,
                                           size_t max_frames) {
   const auto python = std::ranges::find_if(native, is_in_python);
@@ -202,7 +219,7 @@ std::vector<ScriptFrame> python_frames_of(const Tracee& tracee, const std::vecto
                                          tracee.registers().thread_pointer());
   for (size_t i = 0; frame != 0 && i < max_frames;
        ++i, frame = memory.word(frame + layout->caller)) {
-    // The lowest bits of the pointer are a tag in 3.14.
+    // The lowest bits of the pointer are a tag from 3.14 on.
     const Address code = memory.word(frame + layout->code) & ~Address{3};
     // A call from C leaves a frame without code, or in 3.12 one whose file is "<shim>".
     if (memory.word(code + kPyObjectType) != code_type) continue;

@@ -1,4 +1,4 @@
-// The Python calls of a stopped thread, read from the structures of CPython 3.9 to 3.14.
+// The Python calls of a stopped thread, read from the structures of CPython 3.9 to 3.15.
 //
 //   for (const ScriptFrame& frame : python_frames_of(tracee, call_stack_of(tracee, 16), 8)) ...
 #pragma once
@@ -22,5 +22,10 @@ bool is_python_library(std::string_view path);
 // of a known version. The result ends where the structures are not as expected.
 std::vector<ScriptFrame> python_frames_of(const Tracee& tracee, const std::vector<Frame>& native,
                                           size_t max_frames);
+
+// "Python 3.16" if one of the `native` frames is in a CPython whose frames cannot be read, or whose
+// minor version is above `newest_version`. Otherwise empty.
+std::string unreadable_python(const Tracee& tracee, const std::vector<Frame>& native,
+                              int newest_version);
 
 }  // namespace seedbed::guest

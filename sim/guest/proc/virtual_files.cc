@@ -4,10 +4,12 @@
 
 #include <algorithm>
 
+#include "sim/core/strings.h"
 #include "sim/guest/files/record_file.h"
 #include "sim/guest/net/names.h"
 #include "sim/guest/proc/entries.h"
 #include "sim/guest/root/root_files.h"
+#include "sim/guest/stalls/test_gate.h"
 
 namespace seedbed::guest {
 namespace proc {
@@ -35,6 +37,22 @@ constexpr std::string_view kOptionalPaths[] = {
     // Optional protocols.
     "/proc/net/if_inet6", "/proc/net/ipv6_route", "/proc/sys/net/mptcp"};
 
+// The entries of /proc that proc(5) lists, apart from processes. Programs that search each folder
+// above /proc/seedbed for their settings ask for other names.
+constexpr std::string_view kNamesInProc =
+    " acpi asound buddyinfo bus cgroups cmdline config.gz consoles cpuinfo crypto devices diskstats"
+    " dma driver execdomains fb filesystems fs interrupts iomem ioports irq kallsyms kcore"
+    " key-users keys kmsg kpagecgroup kpagecount kpageflags loadavg locks mdstat meminfo misc"
+    " modules mounts mtrr net pagetypeinfo partitions pressure schedstat scsi self slabinfo"
+    " softirqs stat swaps sys sysrq-trigger sysvipc thread-self timer_list tty uptime version"
+    " vmallocinfo vmstat zoneinfo ";
+
+bool is_unknown_to_linux(const std::string& path) {
+  const std::vector<std::string> parts = split_words(path, "/");
+  return parts.size() > 1 && parts[0] == "proc" &&
+         kNamesInProc.find(" " + parts[1] + " ") == std::string_view::npos;
+}
+
 // `path` without the ids of processes and threads, which differ between nodes and seeds.
 std::string general_path(const std::string& path, const std::optional<NumberedPath>& process) {
   if (!process) return path;
@@ -59,11 +77,16 @@ Location seedbed_file(const Kernel& kernel, const std::string& path) {
 }
 
 Location entry_at(const Call& call, const std::string& path) {
+  if (TestGate* const gate = call.kernel.test_gate) {
+    if (std::optional<Location> file = gate->file_at(call, path)) return std::move(*file);
+  }
   if (is_within(path, kRecordFolder)) return seedbed_file(call.kernel, path);
   const auto process = path.starts_with("/proc/") ? split_number(path.substr(6)) : std::nullopt;
   if (auto found =
           process ? process_entry(call, process->number, process->rest) : machine_entry(call, path))
     return std::move(*found);
+  if (!process && call.kernel.options.rules.knows_names_in_proc && is_unknown_to_linux(path))
+    return {};
   const std::string general = general_path(path, process);
   if (std::none_of(std::begin(kOptionalPaths), std::end(kOptionalPaths),
                    [&](std::string_view optional) { return general.starts_with(optional); }))

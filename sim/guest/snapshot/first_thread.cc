@@ -14,11 +14,6 @@ namespace {
 // A shorter start costs little more than the forks that would replace it.
 constexpr uint64_t kMinCallsOfSharedStart = 1500;
 
-Kernel& newest_kernel() {
-  const ChildDoor door;
-  return *own_kernels().back();
-}
-
 }  // namespace
 
 FirstThread::FirstThread(const Options& options) : kernel_(newest_kernel()), options_(options) {

@@ -88,7 +88,9 @@ class Breakpoints {
   bool is_shared = false;        // with another thread or, in part, another process
   bool generates_code = false;
   std::shared_ptr<const HotSpotLayout> jvm;  // null unless JavaStalls has recognised one
-  Address java_loader = 0;          // of the program's class that has last started a thread
+  Address java_loader = 0;         // of the program's class that has last started a thread
+  std::optional<bool> is_go_test;  // known once its threads may stall
+  bool awaits_go_test = false;  // it has yet to reach a `go` statement, with which each test begins
   bool may_be_initializing = true;  // it cannot have passed a start of concurrency unseen
 
  private:

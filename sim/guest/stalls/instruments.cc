@@ -28,6 +28,9 @@ constexpr int64_t kMaxCredit = 4000;
 constexpr uint64_t kCallsPerCredit = 3;
 constexpr uint16_t kVisitsBeforeFirstRest = 256;
 constexpr uint16_t kVisitsBetweenRests = 8;
+// When a test's threads have ended, its runner goes on alone. So many hits cost as much as taking
+// all breakpoints out, and setting them again for another thread.
+constexpr int kMaxLoneHitsOfTest = 300;
 constexpr uint64_t kMaxStallSitesOfFile = 1 << 15;
 
 // The limit falls with the square of the remaining credit, so the hottest sites rest first.
@@ -36,6 +39,22 @@ int64_t visits_before_rest(const Breakpoints::StallSite& site, int64_t credit) {
   if (site.rests > 0) return kVisitsBetweenRests;
   const int64_t visits = credit * credit * 2 * kVisitsBeforeFirstRest / (kMaxCredit * kMaxCredit);
   return std::min<int64_t>(visits, kVisitsBeforeFirstRest);
+}
+
+bool is_in_test_runner(const CodeTable& table, const CodeSite& site) {
+  const auto function =
+      std::ranges::upper_bound(table.test_runner, site.offset, {}, &code::AddressRange::end);
+  return function != table.test_runner.end() && function->contains(site.offset);
+}
+
+bool runs_go_test(const Thread& thread) {
+  std::optional<bool>& known = thread.process.breakpoints->is_go_test;
+  if (!known) {
+    known = std::ranges::any_of(code_mappings_of(thread.tracee.id()), [](const CodeMapping& code) {
+      return !code.path.empty() && is_go_test_binary(code.path);
+    });
+  }
+  return *known;
 }
 
 }  // namespace
@@ -56,7 +75,7 @@ void Instruments::report_once(const std::string& detail) {
   if (reported_.insert(detail).second) kernel_.port->report(Limitation::kBreakpoints, detail);
 }
 
-void Instruments::select_sites(Breakpoints::Module& module, const Breakpoints& breakpoints) {
+void Instruments::select_sites(Breakpoints::Module& module, Breakpoints& breakpoints) {
   const std::string path = kernel_.known_path(module.mapping.path);
   module.name = std::filesystem::path(path).filename();
   if (watcher_ != nullptr) module.reached = watcher_->reached_sites(path, module.mapping.path);
@@ -73,10 +92,13 @@ void Instruments::select_sites(Breakpoints::Module& module, const Breakpoints& b
   module.awaits_concurrency = breakpoints.may_be_initializing &&
                               kernel_.options.rules.stalls_await_concurrency &&
                               !module.table->concurrency_starts.empty();
+  const bool is_go_test = breakpoints.is_go_test.value_or(false);
+  breakpoints.awaits_go_test |= is_go_test && module.awaits_concurrency;
   if (module.awaits_concurrency) return;
   const StallPlan& plan = stalls_.plan();
   const int kinds = ((plan.kinds & StallPlan::kSync) != 0 ? CodeSite::kSync : 0) |
                     ((plan.kinds & StallPlan::kMemory) != 0 ? CodeSite::kMemory : 0);
+  if (kinds == 0) return;
   const auto has_kind = [&](const CodeSite& site) { return (site.kinds & kinds) != 0; };
   const std::vector<CodeSite>& sites = module.table->sites;
   const uint64_t candidates = std::count_if(sites.begin(), sites.end(), has_kind);
@@ -88,12 +110,28 @@ void Instruments::select_sites(Breakpoints::Module& module, const Breakpoints& b
         std::ranges::binary_search(listed, sites[i].offset))
       module.stall_sites.push_back({.index = i});
   }
+  if (!is_go_test) return;
+  std::erase_if(module.stall_sites, [&](const Breakpoints::StallSite& site) {
+    return is_in_test_runner(*module.table, sites[site.index]);
+  });
+}
+
+void Instruments::fill_caches(const Thread& thread) const {
+  if (stalls_.plan().kinds != 0) stalls_.fill_caches(thread);
+  if ((stalls_.plan().kinds & kStallsInCode) == 0) return;
+  for (const CodeMapping& code : code_mappings_of(thread.tracee.id())) {
+    if (!code.path.empty() && !code.may_change && !java_.leaves_out(code.path))
+      code_table_of(code.path);
+  }
 }
 
 void Instruments::update_breakpoints(const Thread& thread) {
   CHECK(!thread.tracee.is_running());
   Breakpoints& breakpoints = *thread.process.breakpoints;
-  const bool stalls = breakpoints.is_shared && stalls_.applies(kStallsInCode);
+  // Even a run with stalls at calls alone needs breakpoints to see a Go test begin.
+  const bool stalls = breakpoints.is_shared && stalls_.applies(~0U) &&
+                      ((kernel_.options.rules.stalls_await_go_test && runs_go_test(thread)) ||
+                       (stalls_.plan().kinds & kStallsInCode) != 0);
   if (stalls && !std::exchange(breakpoints.has_stall_sites, true)) {
     breakpoints.remove(thread.tracee, 0, UINT64_MAX, Breakpoints::Reason::kReplaced);
     breakpoints.needs_scan = true;
@@ -115,11 +153,14 @@ void Instruments::update_breakpoints(const Thread& thread) {
 void Instruments::lift_for_good(const Thread& thread, const Breakpoints::Hit& hit) {
   const Breakpoints::Module& module = *hit.module;
   const auto index = static_cast<uint32_t>(hit.code - module.table->sites.data());
+  Breakpoints& breakpoints = *thread.process.breakpoints;
   if (!module.awaits_concurrency ||
+      (breakpoints.awaits_go_test && index == module.table->main_site) ||
       !std::ranges::binary_search(module.table->concurrency_starts, index))
     return Breakpoints::lift(thread.tracee, hit);
   // The next scan sees the module as new, and sets its stall sites.
-  thread.process.breakpoints->remove(thread.tracee, hit.address, 1, Breakpoints::Reason::kReplaced);
+  breakpoints.remove(thread.tracee, hit.address, 1, Breakpoints::Reason::kReplaced);
+  breakpoints.awaits_go_test = false;
   update_breakpoints(thread);
 }
 
@@ -128,7 +169,9 @@ std::optional<Stop> Instruments::before_stretch(Thread& thread) {
   update_breakpoints(thread);
   const std::string_view call = std::exchange(thread.last_call, {});
   java_.before_stretch(thread, call);
-  if (call.empty() || thread.raised || !stalls_.applies(~0U)) return std::nullopt;
+  if (call.empty() || thread.raised || !stalls_.applies(~0U) ||
+      thread.process.breakpoints->awaits_go_test)
+    return std::nullopt;
   const std::string place = fmt::format("after {}", call);
   if (stalls_.applies(StallPlan::kCalls) &&
       stalls_.stall_at_call(thread, place, kPlacesOfHandledCall))
@@ -170,7 +213,7 @@ void Instruments::at_call(Thread& thread) {
     thread.last_call = name;
     if (kernel_.calls % kCallsPerCredit == 0) credit_ = std::min(credit_ + 1, kMaxCredit);
   }
-  if (stalls_.applies(StallPlan::kCalls))
+  if (stalls_.applies(StallPlan::kCalls) && !thread.process.breakpoints->awaits_go_test)
     stalls_.stall_at_call(thread, fmt::format("before {}", name),
                           changes_only_memory(call) ? 1 : kPlacesOfHandledCall);
 }
@@ -221,6 +264,14 @@ std::optional<Stop> Instruments::at_breakpoint(Thread& thread, const Breakpoints
   Breakpoints::StallSite& site = *hit.site;
   CHECK(site.visits < (site.rests > 0 ? kVisitsBetweenRests : kVisitsBeforeFirstRest));
   const bool applies = stalls_.applies(kStallsInCode);
+  lone_hits_ = applies || kernel_.test_gate == nullptr ? 0 : lone_hits_ + 1;
+  if (lone_hits_ > kMaxLoneHitsOfTest) {
+    lone_hits_ = 0;
+    thread.process.breakpoints->remove(thread.tracee, 0, UINT64_MAX,
+                                       Breakpoints::Reason::kReplaced);
+    thread.process.breakpoints->has_stall_sites = false;
+    return std::nullopt;
+  }
   const bool has_stalled_here = std::exchange(thread.stalled_at, 0) == hit.address;
   if (applies && !has_stalled_here) {
     std::string place = fmt::format("at {}+{:#x}", hit.module->name, hit.code->offset);

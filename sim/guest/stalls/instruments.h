@@ -42,12 +42,15 @@ class Instruments {
   // Executes one instruction as if it had no breakpoint.
   std::optional<Stop> step_without_visit(Thread& thread);
 
+  // Reads the tables and symbols that stalls in the process of `thread` will need.
+  void fill_caches(const Thread& thread) const;
+
   // Call it right before a call takes effect.
   static void follow_memory_call(const Thread& thread);
 
  private:
   void update_breakpoints(const Thread& thread);
-  void select_sites(Breakpoints::Module& module, const Breakpoints& breakpoints);
+  void select_sites(Breakpoints::Module& module, Breakpoints& breakpoints);
   // Takes out a breakpoint that is no stall site.
   void lift_for_good(const Thread& thread, const Breakpoints::Hit& hit);
   std::optional<Stop> step_for_walk(Thread& thread);
@@ -57,7 +60,8 @@ class Instruments {
   Stalls stalls_;
   JavaStalls java_{kernel_, stalls_};
   BlockWatcher* watcher_;
-  int64_t credit_;  // the hits that the node can afford; it earns more with its calls
+  int64_t credit_;     // the hits that the node can afford; it earns more with its calls
+  int lone_hits_ = 0;  // in a row, at which no thread could stall
   std::set<std::string> reported_;
 };
 

@@ -13,6 +13,7 @@
 #include "sim/guest/kernel.h"
 #include "sim/guest/stalls/breakpoints.h"
 #include "sim/guest/stalls/stall_experiment.h"
+#include "sim/guest/stalls/test_gate.h"
 
 namespace seedbed::guest {
 namespace {
@@ -72,7 +73,11 @@ std::string place_in_script(const Kernel& kernel, const std::vector<Frame>& nati
 std::string place_of_stall(const Kernel& kernel, const Thread& thread) {
   const std::vector<Frame> native = call_stack_of(thread.tracee, kFramesSearchedForStall);
   // The sentence is part of the run's hash.
-  if (kernel.options.rules.reads_script_frames) {
+  const ProgramRules& rules = kernel.options.rules;
+  const std::string unread = rules.reads_script_frames
+                                 ? unreadable_python(thread.tracee, native, rules.newest_python)
+                                 : "";
+  if (rules.reads_script_frames && unread.empty()) {
     const std::vector<ScriptFrame> script = script_frames_of(thread, native);
     if (!script.empty()) return place_in_script(kernel, native, script);
   }
@@ -85,7 +90,23 @@ std::string place_of_stall(const Kernel& kernel, const Thread& thread) {
     places.push_back(place.text());
     if (places.size() == kFramesOfStall || place.binary.empty()) break;
   }
-  return places.empty() ? innermost : join_with(places, ", called from ");
+  std::string text = places.empty() ? innermost : join_with(places, ", called from ");
+  if (!unread.empty() && rules.names_unread_python)
+    text += fmt::format(" (Seedbed cannot read the frames of {})", unread);
+  return text;
+}
+
+// True if Go's package `testing` has called the library in which `thread` is, for its own records.
+bool works_for_go_test_runner(const Thread& thread) {
+  constexpr std::string_view kLibraries[] = {"context.", "fmt.", "regexp.", "sync.", "time."};
+  std::string callee;
+  for (const Frame& frame : call_stack_of(thread.tracee, kFramesSearchedForStall)) {
+    std::string function = source_place_of(frame).outer_function;
+    if (function.starts_with("testing."))
+      return std::ranges::any_of(kLibraries, [&](auto name) { return callee.starts_with(name); });
+    callee = std::move(function);
+  }
+  return false;
 }
 
 std::string who_ran(const std::map<int, std::string>& threads) {
@@ -102,7 +123,8 @@ std::string who_ran(const std::map<int, std::string>& threads) {
 }  // namespace
 
 bool Stalls::applies(unsigned kinds) const {
-  return (plan_.kinds & kinds) != 0 && kernel_.threads.size() > 1 && kernel_.port->may_stall();
+  return (plan_.kinds & kinds) != 0 && kernel_.threads.size() > 1 && kernel_.port->may_stall() &&
+         (kernel_.test_gate == nullptr || kernel_.test_gate->is_test_running());
 }
 
 bool Stalls::selects(uint64_t place, uint64_t thinning) const {
@@ -137,7 +159,11 @@ Stalls::Choice Stalls::choose(const Point& point) {
                           << halvings;
   const Ratio odds(halvings < kMaxHalvings ? std::min<uint64_t>(point.weight, one_in) : 0,
                    std::min<uint64_t>(one_in, 1 << 30));
-  const Duration chosen = kernel_.port->choose_stall(name, visit, odds, plan_.longest);
+  Duration chosen = kernel_.port->choose_stall(name, visit, odds, plan_.longest);
+  if (const Thread* const thread = kernel_.current;
+      chosen > Duration::zero() && thread != nullptr &&
+      thread->process.breakpoints->is_go_test == true && works_for_go_test_runner(*thread))
+    chosen = {};
   return {StallExperiment::length_at(kernel_, name, visit, chosen),
           scramble(mix(mix(plan_.seed, key), visit))};
 }
@@ -157,6 +183,8 @@ void Stalls::begin(Thread& thread, Duration length, std::string_view occasion) {
                    microseconds / 1000, microseconds % 1000, occasion, occasion.empty() ? "" : " ",
                    place_of_stall(kernel_, thread))});
 }
+
+void Stalls::fill_caches(const Thread& thread) const { place_of_stall(kernel_, thread); }
 
 bool Stalls::stall_at_call(Thread& thread, std::string_view place, uint64_t rarity) {
   if (!selects(hash_bytes(place))) return false;

@@ -53,6 +53,9 @@ class Stalls {
   // For the end of a runtime's start, whose stalls would leave none for the program's threads.
   void cancel_debts() { lone_debt_ends_ = contended_debt_ends_ = {}; }
 
+  // Reads the symbols that a report of a stall of `thread` needs.
+  void fill_caches(const Thread& thread) const;
+
   void note_step(const Thread& thread);
   // Reports the stalls that are over, or whose threads are gone.
   void report_ended();

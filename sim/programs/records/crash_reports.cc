@@ -13,6 +13,7 @@
 #include "sim/child/stderr_summary.h"
 #include "sim/core/check.h"
 #include "sim/core/guard.h"
+#include "sim/core/strings.h"
 #include "sim/programs/records/values.h"
 
 namespace seedbed::programs {
@@ -82,6 +83,21 @@ std::map<std::string, std::string> first_match(std::span<const char* const> patt
   return fields;
 }
 
+// t.Fatal prints like t.Log, so the failed test's last message counts, up to its first value.
+// Messages follow the line with the result, or with -v the line that names the running test.
+void read_last_message_of_go_test(const std::string& text, Diagnosis& diagnosis) {
+  const RE2 heading(R"(^(?:=== [A-Z]+|--- [A-Z]+:) +([^\s/]*))", RE2::Latin1);
+  const RE2 message(R"(^((\S+_test\.go):\d+):((?: [A-Za-z]+\b){0,3}))", RE2::Latin1);
+  std::string test;
+  std::string file;
+  std::string words;
+  for (const std::string& line : split_words(text, "\n")) {
+    if (RE2::PartialMatch(line, heading, &test) || test != diagnosis.test) continue;
+    if (RE2::PartialMatch(line, message, &diagnosis.place, &file, &words))
+      diagnosis.site = file.substr(file.rfind('/') + 1) + (words.empty() ? "" : ":") + words;
+  }
+}
+
 }  // namespace
 
 void read_crash_report(std::string_view output, Diagnosis& diagnosis) {
@@ -98,6 +114,8 @@ void read_crash_report(std::string_view output, Diagnosis& diagnosis) {
   diagnosis.site = fields["file"].substr(fields["file"].rfind('/') + 1);
   if (!fields["function"].empty()) diagnosis.site += ", " + fields["function"];
   if (!fields["statement"].empty()) diagnosis.site += ": " + fields["statement"];
+  if (diagnosis.site.empty() && !diagnosis.test.empty())
+    read_last_message_of_go_test(text, diagnosis);
 }
 
 void OutputTail::append(std::string_view bytes) {

@@ -31,7 +31,7 @@ bool try_first_start(const Scenario& resolved, StackPool& stacks) {
     start->pause = CommandStart::Pause::kAlways;
     start->is_trial = true;
     simulation.start();
-    const bool is_running = run_to_first_thread(simulation);
+    const bool is_running = run_to_end_of_start(simulation);
     simulation.finish();
     RunResult result;
     simulation.report(result);
@@ -73,10 +73,10 @@ CommandStart start_of(const Scenario& resolved, uint64_t seed, StackPool& stacks
   return {.pause = kAlways, .seed_of_start = first_seed_of_group(resolved, seed), .seed = seed};
 }
 
-bool run_to_first_thread(Simulation& simulation) {
+bool run_to_end_of_start(Simulation& simulation) {
   const std::shared_ptr<CommandStart> start = simulation.setup().views->get<CommandStart>();
   // The node measures the start's length from its boot, and by its own clock.
-  const Time end = kStart + CommandStart::kMaxLength + 1s;
+  const Time end = start->test ? kNever : kStart + CommandStart::kMaxLength + 1s;
   for (Time time = kStart; !start->has_ended && time < end;) {
     time += CommandStart::kLengthOfPause / 2;
     if (!simulation.run_until(time)) return false;

@@ -4,10 +4,14 @@
 // each run begins as the first seed of its group, and makes its own choices from the first thread
 // on. Otherwise each seed has its own start. Either way, a run is a function of its scenario and
 // seed, and a snapshot (seed_runner.h) only saves time. See docs/decisions/0029-snapshots.md.
+//
+// If a test runner has a plugin, the start ends where the runner asks for its test. It is then
+// shared by the tests of one seed, and not by seeds.
 #pragma once
 
 #include <cstdint>
 #include <optional>
+#include <string>
 
 #include "sim/core/time.h"
 #include "sim/run/scenario.h"
@@ -30,7 +34,7 @@ struct CommandStart {
     kIfWorthSharing,  // for seed 1, whose run decides that
     kAlways,
   };
-  // The first thread waits this long, which lets run_to_first_thread() return meanwhile.
+  // The first thread waits this long, which lets run_to_end_of_start() return meanwhile.
   static constexpr Duration kLengthOfPause = std::chrono::milliseconds(2);
   // A longer start is not worth sharing, so a command without threads is not awaited for long.
   static constexpr Duration kMaxLength = std::chrono::seconds(5);
@@ -41,6 +45,9 @@ struct CommandStart {
   bool draws_faults = true;  // false: a script lists them
   bool is_trial = false;     // no run of the user's: it leaves no log, files or coverage
 
+  // Set in a snapshot of a suite's start. It replaces options.exec.test, and may change until the
+  // pause ends.
+  std::optional<std::string> test = {};
   // The node sets these when the pause begins.
   bool has_ended = false;
   bool is_worth_sharing = false;
@@ -59,7 +66,7 @@ CommandStart start_of(const Scenario& resolved, uint64_t seed, StackPool& stacks
 
 // Blocks. Runs a started simulation into its pause, or until none is to be expected. Returns false
 // if the run has ended first.
-bool run_to_first_thread(Simulation& simulation);
+bool run_to_end_of_start(Simulation& simulation);
 
 // What this process knows about the start of seed 1.
 std::optional<bool> is_start_worth_sharing(const Scenario& resolved);

@@ -22,15 +22,20 @@ constexpr uint64_t kRunsThatRepayATrial = 4;
 // The run in the processes of a snapshot.
 class HeldStart {
  public:
+  enum class End { kFirstThread, kTest };
+
+  explicit HeldStart(End end) : end_(end) {}
+
   void run_prefix(const Scenario& resolved, uint64_t seed_of_start, StackPool& stacks) {
     while (attempts_.next()) {
       Simulation& simulation =
           simulation_.emplace(resolved, seed_of_start, stacks, watchers_, nullptr, false);
       attempts_.attach(simulation);
       start_ = simulation.setup().views->get<CommandStart>();
-      start_->pause = CommandStart::Pause::kAlways;
+      if (end_ == End::kFirstThread) start_->pause = CommandStart::Pause::kAlways;
+      if (end_ == End::kTest) start_->test.emplace();
       simulation.start();
-      run_to_first_thread(simulation);
+      run_to_end_of_start(simulation);
     }
     if (host_shortage() != Shortage::kNone) throw std::runtime_error("the host has run short");
   }
@@ -39,16 +44,29 @@ class HeldStart {
   std::string run_seed(uint64_t seed) {
     if (start_->seed_of_start == 1 && !start_->is_worth_sharing) return {};
     start_->seed = seed;
+    std::string reply = run_to_end(seed);
+    if (reply.empty()) throw std::runtime_error(kNewSpinLoop);
+    return reply;
+  }
+
+  std::string run_test(const std::string& test, uint64_t seed) {
+    start_->test = test;
+    return run_to_end(seed);
+  }
+
+ private:
+  // Empty if the run needs another attempt.
+  std::string run_to_end(uint64_t seed) {
     simulation_->run_until(kNever);
     simulation_->finish();
-    if (attempts_.next()) throw std::runtime_error(kNewSpinLoop);
+    if (attempts_.next()) return {};
     BranchReply reply;
     simulation_->report(reply.result);
     reply.result.seed = seed;
     return encode_reply(std::move(reply));
   }
 
- private:
+  End end_;
   std::vector<EventSink*> watchers_;  // none
   Attempts attempts_;
   std::optional<Simulation> simulation_;
@@ -106,7 +124,7 @@ bool SeedRunner::does_snapshot_pay(const Scenario& resolved, uint64_t seed) {
 }
 
 void SeedRunner::take_snapshot(Entry& entry, const Scenario& resolved) {
-  HeldStart held;
+  HeldStart held(HeldStart::End::kFirstThread);
   const auto run_prefix = [&] { held.run_prefix(resolved, entry.seed_of_start, *stacks_); };
   const auto run_branch = [&](const std::string& seed) { return held.run_seed(std::stoull(seed)); };
   snapshots_.take(entry, control_of(resolved, *stacks_), {run_prefix, run_branch});
@@ -119,6 +137,20 @@ std::optional<RunResult> SeedRunner::resume(Entry& entry, const Scenario& resolv
   if (!reply->empty()) return decode_reply(*reply).result;
   entry.snapshot.reset();
   return std::nullopt;
+}
+
+TestStart::TestStart(const Scenario& scenario, uint64_t seed) {
+  const Scenario resolved = resolve(scenario, seed);
+  HeldStart held(HeldStart::End::kTest);
+  const auto run_prefix = [&] { held.run_prefix(resolved, seed, stacks_); };
+  const auto run_branch = [&](const std::string& test) { return held.run_test(test, seed); };
+  snapshots_.take(snapshots_.add({}), control_of(resolved, stacks_), {run_prefix, run_branch});
+}
+
+std::optional<RunResult> TestStart::run(const std::string& test) {
+  if (!obstacle().empty()) return std::nullopt;
+  const std::string reply = snapshots_.branch(*snapshots_.begin(), test).value_or("");
+  return reply.empty() ? std::nullopt : std::optional(decode_reply(reply).result);
 }
 
 }  // namespace seedbed

@@ -54,4 +54,25 @@ class SeedRunner {
   bool has_confirmed_failure_ = false;  // a run from the start has repeated one from a snapshot
 };
 
+// One seed's run up to the point at which the plugin of a test runner asks for its test.
+class TestStart {
+ public:
+  // Blocks, and takes a snapshot.
+  TestStart(const Scenario& scenario, uint64_t seed);
+
+  // Blocks. The result is that of Runner::run() with `test` as options.exec.test. Nothing if the
+  // caller must make that run instead.
+  std::optional<RunResult> run(const std::string& test);
+  // Why there is no snapshot; as a rule empty.
+  const std::string& obstacle() const { return snapshots_.last_obstacle(); }
+
+ private:
+  static constexpr size_t kMaxBytes = size_t{2} << 30;
+
+  struct Prefix {};
+
+  StackPool stacks_;
+  SnapshotCache<Prefix> snapshots_{kMaxBytes};
+};
+
 }  // namespace seedbed

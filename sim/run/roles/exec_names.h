@@ -10,6 +10,18 @@ namespace seedbed::exec_names {
 inline constexpr std::string_view kOutput = "program.output";    // `bytes`, to descriptor `value`
 inline constexpr std::string_view kExit = "program.exit";        // `value` is as from wait(2)
 inline constexpr std::string_view kThreads = "program.threads";  // `bytes` has waits and stacks
+inline constexpr std::string_view kTestReport =
+    "program.test_report";  // `bytes` is the runner's JSON
+
+// True if that options.exec.runner has a plugin, which asks for its test.
+constexpr bool has_plugin(std::string_view runner) {
+  return runner == "pytest" || runner == "maven" || runner == "node";
+}
+
+// Probes of a suite's test:
+inline constexpr std::string_view kSkippedProbe = "servers.skipped_test";
+// It has used neither threads nor timers nor sockets.
+inline constexpr std::string_view kSequentialProbe = "servers.sequential_test";
 
 // Each fact of a failed check is a refused system call that may explain the failure.
 inline constexpr std::string_view kSucceeds = "Succeeds";

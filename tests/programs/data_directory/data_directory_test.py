@@ -173,14 +173,14 @@ class Syncs(Store):
 
     def test_correct_programs_pass_at_every_crash_point(self):
         for method in ("replace", "fsync", "fdatasync", "O_SYNC", "O_DSYNC", "sync", "syncfs",
-                       "mmap_msync", "mmap_fsync"):
+                       "mmap_msync", "mmap_fsync", "io_submit_dsync"):
             with self.subTest(method):
                 self.assertEqual(self.verdicts(method, LOSE_ALL), {("pass", "")})
 
     def test_a_missing_sync_is_caught(self):
         for method in ("replace_without_file_sync", "replace_without_directory_sync",
                        "replace_with_wrong_directory", "create_without_directory_sync", "nothing",
-                       "sync_file_range", "mmap_async"):
+                       "sync_file_range", "mmap_async", "io_submit"):
             with self.subTest(method):
                 self.assertIn(("violation", "Linearizable"), self.verdicts(method))
 

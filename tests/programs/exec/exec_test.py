@@ -58,6 +58,24 @@ class OneRun(Case):
         self.assertEqual((done.stdout, done.stderr), ("a\nc\n", "b\n"))
         self.assertEqual(self.exec(*command, code=7, stderr=subprocess.STDOUT).stdout, "a\nb\nc\n")
 
+    def test_a_run_begins_on_an_ordinary_date(self):
+        date = ["date", "-u", "+%FT%T"]
+        self.assertEqual(self.exec(*date).stdout, "2024-05-14T10:23:17\n")
+        self.assertEqual(self.exec("--set", "clocks.start_date=", *date).stdout,
+                         "2024-01-01T00:00:00\n")
+        self.exec("--set", "clocks.start_date=2024-05-14T24:00:00", *date, code=4)
+
+    def test_a_name_that_no_proc_has_is_simply_absent(self):
+        self.assertEqual(self.report("cat", "/proc/pyvenv.cfg", code=1)["run"]["refused_calls"], [])
+        self.assertNotEqual(self.report("cat", "/proc/kcore", code=1)["run"]["refused_calls"], [])
+
+    def test_asynchronous_io_behaves_as_in_linux(self):
+        self.call("cc", "-pthread", "-o", "io", HERE / "asynchronous_io.c")
+        for path in ("file", "/data/file"):
+            self.exec("--seeds", "3", "./io", path)
+        self.exec("--set", "options.supervision.rules=SECOND", "./io", "file", code=77)
+        self.assertIn(subprocess.run(["./io", "file"], cwd=self.folder).returncode, (0, 77))
+
     def test_a_signal_adds_128(self):
         self.exec("sh", "-c", "kill -TERM $$", code=143)
 

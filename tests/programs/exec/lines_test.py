@@ -28,10 +28,10 @@ NEVER_SET = "import threading\ndef wait():\n    threading.Event().wait()\nwait()
 
 
 def pythons():
-    """The system's, and pyenv's from 3.9 to 3.14."""
+    """The system's, and pyenv's from 3.9 to 3.15."""
     versions = pathlib.Path.home() / ".pyenv/versions"
     return ["/usr/bin/python3", *sorted(
-        path for minor in range(9, 15) for path in versions.glob(f"3.{minor}.*[0-9]/bin/python3"))]
+        path for minor in range(9, 16) for path in versions.glob(f"3.{minor}.*[0-9]/bin/python3"))]
 
 
 def javas():
@@ -50,6 +50,18 @@ class PythonLines(Case):
                                      "--seed", "2", python, "-S", "sleepers.py", code=1)
                 self.assertIn(" in rest at sleepers.py:3, called from zähle at sleepers.py:306;",
                               "\n".join(stalls["run"]["stalls"]))
+
+    def test_a_version_whose_frames_cannot_be_read_is_named(self):
+        self.write("future.c", """#include <pthread.h>
+            #include <unistd.h>
+            char _PyRuntime[64];
+            const unsigned long Py_Version = 0x03630000;
+            void* rest(void* unused) { for (int i = 0; i < 99; ++i) usleep(999); return unused; }
+            int main() { pthread_t other; pthread_create(&other, 0, rest, 0); rest(0); }""")
+        self.call("cc", "-rdynamic", "-pthread", "future.c")
+        run = self.report(*ALWAYS_STALL, "--set", "options.supervision.stall_at=calls", "--seed",
+                          "2", "./a.out")["run"]
+        self.assertIn("cannot read the frames of Python 3.99", "\n".join(run["stalls"]))
 
     def test_a_deadlock_names_the_lines_of_the_script_and_the_library(self):
         self.write("a.py", NEVER_SET)

@@ -43,6 +43,14 @@ class Kinds(Case):
         self.assertEqual(again["run"]["trace_hash"], found["run"]["trace_hash"])
         self.call(SEEDBED, "replay", found["reproducer"], code=1)
 
+    def test_keep_going_shows_each_different_failure(self):
+        found = self.report("--seeds", "20", "--keep-going", "bash", "-c", "exit $((RANDOM % 3))",
+                            code=1)
+        failures = [found, *found["other_failures"]]
+        self.assertEqual(sorted(one["run"]["exit_code"] for one in failures), [1, 2])
+        for one in failures:
+            self.call("sh", "-c", one["repeat_seed"], code=one["run"]["exit_code"])
+
     def test_a_failure_without_stalls_is_neither(self):
         self.assertEqual(self.report("--seeds", "2", "false", code=1)["kind"], "no_stall")
 
@@ -88,6 +96,12 @@ class Suites(SuiteCase):
         done = self.exec("--seeds", "2", *self.runner(a="seq 30; false"), code=1)
         self.assertRegex(done.stdout, r"status 1\n +\| 21\n(.*\n){8} +\| 30\n")
 
+    def test_seeds_go_first_to_a_test_with_a_timer(self):
+        command = self.runner(a="echo -n a >>seen", b="echo -n b >>seen; sleep 1")
+        self.call(SEEDBED, "exec", "--workers", "1", "--seeds", "2", "--shared-path", "seen",
+                  *NO_STALLS, *command)
+        self.assertEqual((self.folder / "seen").read_text(), "abba")
+
     def test_shards_divide_the_tests(self):
         command = self.runner(a="true", b="true", c="true")
         shards = (self.report("--seeds", "1", "--shard", f"{k}/2", *command) for k in (1, 2))
@@ -122,6 +136,7 @@ class Suites(SuiteCase):
     def test_mistakes_are_named(self):
         for line, message in (
             ("--suite -- true", "--suite=KIND"),
+            ("--suite -- true", "exec --seeds 100 -- true ARGUMENTS_FOR_ONE_TEST"),
             ("--suite=jest -- true", "expected one of"),
             ("--suite=gtest -- true", "selects no test"),
             ("--suite --seed 1 -- true", "for one test"),
@@ -171,6 +186,36 @@ func TestFine(t *testing.T) {}""")
                                r"2\. shop TestQuick: tight timeout of [45]\.\d+ ms.* 1 passed")
         self.call("sh", "-c", text.split("repeat: ")[1].splitlines()[0], code=1)
 
+    def test_a_race_behind_a_tight_timeout_is_found(self):
+        self.write("shop_test.go", """package shop
+import ("sync/atomic"; "testing"; "time")
+func TestPublish(t *testing.T) {
+    var count atomic.Int32
+    begin := time.Now()
+    for i := 0; i < 200; i++ { count.Add(1) }
+    if time.Since(begin) > 10*time.Millisecond { t.Fatal("late") }
+    done := make(chan bool)
+    go func() { close(done); count.Store(0) }()
+    if <-done; count.Load() != 0 { t.Fatal("unpublished") }
+}""")
+        self.call("go", "test", "-vet=off", "-c", "-o", "t")
+        words = ["--seeds", "100", "--set", "options.supervision.stall_at=sync", "./t"]
+        test = self.suite(*words, code=1)["TestPublish"]
+        self.assertEqual(test["runs_below_margin"], 100)
+        alone = self.report("--keep-going", *words, code=1)
+        for failures in (test["failures"], [alone, *alone["other_failures"]]):
+            self.assertEqual({one["identity"].split()[-1]: one["kind"] for one in failures},
+                             {"(shop_test.go:7)": "tight_timeout", "(shop_test.go:10)": "race"})
+            for one in failures:
+                self.call("sh", "-c", one["repeat_seed"], code=1)
+
+    def test_no_thread_stalls_before_the_first_test(self):
+        self.write("shop_test.go", 'package shop\nimport "testing"\nfunc TestA(t *testing.T) {}')
+        self.call("go", "test", "-vet=off", "-c", "-o", "t")
+        for seed in range(1, 9):
+            run = self.report("--seed", str(seed), "./t", "-test.run=^None$")["run"]
+            self.assertEqual(run["stalls"], [])
+
     def test_filters_and_directories_are_honoured(self):
         (self.folder / "a b").mkdir()
         self.write("a b/data", "")
@@ -212,24 +257,12 @@ class CargoSuite(SuiteCase):
                 #[test] #[ignore] fn good_later() {}
                 #[test] fn other() {}
             }""")
-        self.assertEqual(self.statuses("cargo", "test", "--offline", "good", code=1), {
+        (self.folder / ".cargo").mkdir()
+        self.write(".cargo/config.toml", '[target.x86_64-unknown-linux-gnu]\nrunner = "env"')
+        self.assertEqual(self.statuses("cargo", "t", "--offline", "good", code=1), {
             "m::good": "passed", "m::good_not": "always_fails", "m::good_later": "skipped"})
         binary = next(path for path in self.folder.glob("target/debug/deps/a-*") if not path.suffix)
         self.assertEqual(self.statuses(binary, "--skip", "good", code=0), {"m::other": "passed"})
-
-
-@unittest.skipUnless(shutil.which("pytest"), "needs pytest")
-class PytestSuite(SuiteCase):
-    def test_odd_parameters_select_one_test_each(self):
-        self.write("test_a.py", "import pytest\n"
-                   "@pytest.mark.parametrize('x', ['a b', 'a::[{b}]*', 'other'])\n"
-                   "def test_x(x): assert x != 'a b'\n"
-                   "def test_skip(): pytest.skip()\n")
-        self.environment["PYTEST_DISABLE_PLUGIN_AUTOLOAD"] = "1"
-        statuses = self.statuses("--no-shrink", "pytest", "-vv", "test_a.py", "-k",
-                                 "not other", code=1)
-        self.assertEqual(statuses, {"test_x[a b]": "always_fails", "test_x[a::[{b}]*]": "passed",
-                                    "test_skip": "skipped"})
 
 
 @unittest.skipUnless(os.path.exists("/usr/include/gtest/gtest.h"), "needs GoogleTest")

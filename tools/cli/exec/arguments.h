@@ -15,7 +15,8 @@ struct ExecArguments {
   std::optional<std::string> replay;
   std::string suite;  // empty: `command` is one test; "true": the flag has no value
 
-  HuntArguments hunt{.twice = "0", .run_timeout = "1h", .shrink_time = "30s"};
+  HuntArguments hunt{.twice = "0", .run_timeout = "1h"};
+  std::optional<std::string> shrink_time;
   bool keep_going = false;
   bool no_shrink = false;
   std::optional<std::string> record;

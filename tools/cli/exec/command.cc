@@ -60,6 +60,20 @@ ExecReport report_of_one_run(Scenario scenario, uint64_t seed, const run::Script
   return report;
 }
 
+void add_repeat_commands(ExecReport& report, const ExecArguments& arguments,
+                         const Context& context) {
+  const auto command_with = [&](const std::string& flags) {
+    return exec_command_line(flags, arguments.command, std::filesystem::current_path(), context);
+  };
+  if (!report.failing_seeds.empty()) {
+    report.repeat_seed = command_with(fmt::format(
+        "--seed {}{}{}", *report.seed, scenario_options_text(arguments),
+        report.max_stall_ms > 0 ? " --set " + setting_of_max_stall(report.max_stall_ms) : ""));
+  }
+  if (!report.reproducer.empty())
+    report.repeat_shrunk = command_with("--replay " + shell_word(report.reproducer));
+}
+
 ExecReport exec_hunt(const ExecArguments& arguments, const Context& context) {
   const Scenario scenario = exec_scenario(arguments, context);
   const InterruptGuard guard;
@@ -73,17 +87,11 @@ ExecReport exec_hunt(const ExecArguments& arguments, const Context& context) {
   coverage.finish();
   report.coverage = std::move(coverage);
 
-  const auto command_with = [&](const std::string& flags) {
-    return exec_command_line(flags, arguments.command, scenario.data.directory(), context);
-  };
-  if (!report.failing_seeds.empty())
-    report.repeat_seed =
-        command_with(fmt::format("--seed {}{}", *report.seed, scenario_options_text(arguments)));
-  if (report.reproducer.empty()) return report;
-  const std::string file = shell_word(report.reproducer);
-  report.repeat_shrunk = command_with("--replay " + file);
-  if (!go_test_line(arguments.command, ""))
-    report.pack_command = fmt::format("{} pack {}", context.called, file);
+  add_repeat_commands(report, arguments, context);
+  for (const CommandResult& other : report.others)
+    add_repeat_commands(report.other_reports.emplace_back(ExecReport{other}), arguments, context);
+  if (!report.reproducer.empty() && !go_test_line(arguments.command, ""))
+    report.pack_command = fmt::format("{} pack {}", context.called, shell_word(report.reproducer));
   return report;
 }
 

@@ -13,10 +13,6 @@ namespace seedbed {
 namespace {
 
 Json observed_run_json(const ObservedRun& run) {
-  std::string output;
-  std::string errors;
-  for (const auto& [descriptor, bytes] : run.output)
-    (descriptor == STDOUT_FILENO ? output : errors) += bytes;
   const Json json{{"check", run.result.reason_check},
                   {"reason", run.result.reason},
                   {"exit_code", run.exit_code ? Json(*run.exit_code) : Json()},
@@ -25,8 +21,8 @@ Json observed_run_json(const ObservedRun& run) {
                   {"refused_calls", run.refused_calls()},
                   {"stalls", run.stalls},
                   {"threads", run.threads},
-                  {"stdout", output},
-                  {"stderr", errors}};
+                  {"stdout", run.printed(STDOUT_FILENO)},
+                  {"stderr", run.printed(STDERR_FILENO)}};
   return run.result.verdict == Verdict::kPass ? json : with_diagnosis(json, run.result.diagnosis);
 }
 
@@ -46,6 +42,11 @@ Json exec_report_json(const ExecReport& report) {
       {"repeat_seed", report.repeat_seed},
       {"repeat_shrunk", report.repeat_shrunk},
       {"run", report.run ? observed_run_json(*report.run) : Json()}};
+  json["identity"] = report.identity;
+  json["max_stall_ms"] = report.max_stall_ms > 0 ? Json(report.max_stall_ms) : Json();
+  json["other_failures"] = Json::array();
+  for (const ExecReport& other : report.other_reports)
+    json["other_failures"].push_back(exec_report_json(other));
   report.coverage.add_to(json);
   if (report.reproduction) json["reproduction"] = reproduction_json(*report.reproduction);
   return json;
@@ -109,6 +110,16 @@ void print_exec_report(const ExecReport& report, const ExecArguments& arguments)
   }
   if (!arguments.quiet)
     fmt::print(stderr, "{}{}", is_within_line ? "\n" : "", text_after_output(report));
+  for (const ExecReport& other : report.other_reports) {
+    if (arguments.quiet) break;
+    fmt::print(stderr, "\nseedbed: Another failure{}: {}\n", stall_limit_text(other.max_stall_ms),
+               other.identity);
+    print_exec_report(other, arguments);
+  }
+}
+
+std::string stall_limit_text(int max_stall_ms) {
+  return max_stall_ms == 0 ? "" : fmt::format(" with stalls of at most {} ms", max_stall_ms);
 }
 
 }  // namespace seedbed

@@ -17,7 +17,8 @@ struct ExecReport : CommandResult {
   std::string repeat_shrunk;
   std::string pack_command;
   CodeCoverage coverage;
-  std::optional<Reproduction> reproduction;  // of --replay
+  std::optional<Reproduction> reproduction;    // of --replay
+  std::vector<ExecReport> other_reports = {};  // of `others`
 };
 
 // The name in JSON: "pass", "fail".
@@ -25,5 +26,8 @@ const char* name_of_exec_outcome(ExitCode outcome);
 
 // With --json, prints one object. Otherwise stdout gets only what the command has printed there.
 void print_exec_report(const ExecReport& report, const ExecArguments& arguments);
+
+// " with stalls of at most 2 ms"; empty for 0.
+std::string stall_limit_text(int max_stall_ms);
 
 }  // namespace seedbed

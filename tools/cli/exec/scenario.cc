@@ -28,12 +28,13 @@ namespace seedbed {
 namespace {
 
 // The time limit is above that of `go test`, whose own report is better. The node ends the run
-// long before it has settled.
+// long before it has settled. On the date, no week, month or season begins.
 constexpr std::string_view kExecScenario = R"(
   description: "a command under seedbed exec"
   protocol: "servers"
   command: "true"
   role { name: "command" }
+  clocks { start_date: "2024-05-14T10:23:17" }
   faults { begin_ms: 0 end_ms: 900000 }
   limits { settle_ms: 86400000 events: 1000000000 }
   options {
@@ -192,7 +193,9 @@ FailureSearchOptions search_options_of(const ExecArguments& arguments, CampaignO
   return {.hunt = std::move(hunt),
           .keeps_going = arguments.keep_going,
           .shrinks = !arguments.no_shrink,
-          .shrink_time = parse_duration("--shrink-time", arguments.hunt.shrink_time),
+          .shrink_time = arguments.shrink_time ? std::optional(parse_duration(
+                                                     "--shrink-time", *arguments.shrink_time))
+                                               : std::nullopt,
           .record = arguments.record,
           .display = display_of(arguments)};
 }

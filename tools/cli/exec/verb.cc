@@ -36,15 +36,15 @@ void add_exec_modes(CLI::App& verb, ExecArguments& arguments) {
   add("--time", arguments.hunt.time, "D",
       "Search for this long, such as 30s or 5m. Without --seeds, run new seeds until then");
   add_switch(verb, arguments.keep_going, {"--keep-going", "--fail-fast"},
-             "Run all seeds, and count those that fail");
+             "Run all seeds, count those that fail, and show each different failure");
   add("--workers", arguments.hunt.workers, "W",
       "Run seeds in W processes at once [one for each core]");
   add("--twice", arguments.hunt.twice, "PERMILLE",
       "Run this many of every 1000 seeds twice, to detect nondeterminism [0]");
   add("--record", arguments.record, "FILE",
       "Write the reproducer to FILE, which with --suite is a folder [under TMPDIR]");
-  add("--shrink-time", arguments.hunt.shrink_time, "D",
-      "Spend about this long on shrinking and explaining a failure [30s]");
+  add("--shrink-time", arguments.shrink_time, "D",
+      "Spend about this long on shrinking and explaining a failure [90s of processor time]");
   add_switch(verb, arguments.no_shrink, {"--no-shrink", "--shrink"},
              "Report the failing seed without shrinking it");
   start_group(verb, "Repeat one run");
@@ -56,7 +56,7 @@ void add_exec_modes(CLI::App& verb, ExecArguments& arguments) {
   verb.add_flag("--suite", arguments.suite,
                 "Search in each test that COMMAND runs, and rank the flaky ones. --time is for all "
                 "tests together, and --seeds for each [20]. If the test runner is not recognised, "
-                "write --suite=go, cargo, rust, pytest or gtest");
+                "write --suite=go, cargo, rust, pytest, gtest, maven or node");
   add("--shard", arguments.hunt.shard, "K/N", "Run only part K of N of the suite's tests");
   add("--junit", arguments.hunt.reports.junit, "FILE",
       "Write the suite's results to FILE as JUnit XML");

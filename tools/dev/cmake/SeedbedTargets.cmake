@@ -171,3 +171,23 @@ function(seedbed_library name)
   endif()
   set_property(GLOBAL APPEND PROPERTY SEEDBED_LIBRARIES seedbed_${name})
 endfunction()
+
+# seedbed_text_files(TARGET NAMESPACE FUNCTION FOLDER files...): defines a function that returns the
+# texts of those files of FOLDER in a std::map, by their names.
+function(seedbed_text_files target namespace function folder)
+  set(entries "")
+  foreach(file IN LISTS ARGN)
+    set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${folder}/${file})
+    file(READ ${folder}/${file} text)
+    cmake_path(GET file FILENAME name)
+    string(APPEND entries "{\"${name}\", R\"text(${text})text\"},\n")
+  endforeach()
+  file(CONFIGURE OUTPUT ${function}.cc @ONLY CONTENT [[
+#include <map>
+#include <string>
+namespace @namespace@ {
+std::map<std::string, std::string> @function@() { return {@entries@}; }
+}
+]])
+  target_sources(${target} PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/${function}.cc)
+endfunction()

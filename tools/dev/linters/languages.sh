@@ -114,13 +114,16 @@ lint_c() {
 
 lint_java() {
   local file status=0
-  need default-jdk-headless javac -version && need checkstyle command -v checkstyle ||
-    return "$exit_usage"
+  need default-jdk-headless javac -version && need checkstyle command -v checkstyle &&
+    need junit5 test -f /usr/share/java/junit-platform-launcher.jar || return "$exit_usage"
+  local junit
+  junit=$(printf '%s:' /usr/share/java/{junit4,apiguardian-api}.jar \
+    /usr/share/java/junit-platform-{commons,engine,launcher}.jar)
   checkstyle -c "$settings/checkstyle.xml" "$@" || status=1
   # One file at a time: programs in different folders may have classes of the same name.
   for file in "$@"; do
     javac -Xlint:all -Werror -encoding UTF-8 -implicit:none -d "$installed/classes" \
-      -sourcepath "$(dirname "$file"):nodes/java" "$file" || status=1
+      -cp "${junit%:}" -sourcepath "$(dirname "$file"):nodes/java" "$file" || status=1
   done
   return $status
 }

@@ -23,6 +23,7 @@ IS_INSIDE = "SEEDBED_BENCH_IN_NAMESPACES"  # a variable of the environment
 PR_CAP_AMBIENT, PR_CAP_AMBIENT_CLEAR_ALL, PR_SET_NO_NEW_PRIVS = 47, 4, 38
 MAX_SEEDS = 1_000_000
 LISTING_SECONDS = 60
+ONE_SEED_OF_EACH_TEST = ["--suite", "--seeds", "1", "--workers", "1", "--no-shrink"]
 # The arguments that list the tests of a binary, and those that run one.
 FRAMEWORKS = {"go": (["-test.list", "^Test"], ["-test.run", "^{}$"]),
               "rust": (["--list", "--format", "terse"], ["--exact", "{}"]),
@@ -40,6 +41,7 @@ class Suite:
     framework: str = ""
     only: str = ""  # a regular expression for the names of the binary's tests
     flaky: bool = False
+    whole: bool = False  # each of `commands` runs many tests, for `exec --suite`
 
 
 def enter_namespaces() -> int | None:
@@ -155,7 +157,8 @@ def compare(path: Path, build: Path, pattern: str, scratch: Path, *, user: int |
                 flaky.append([*title, *row_of_flaky(command, seedbed, place, limit)])
                 continue
             native = measure(command, place, limit)
-            simulated = measure([seedbed, "exec", "--seed", "1", "--", *command], place, limit)
+            options = ONE_SEED_OF_EACH_TEST if suite.whole else ["--seed", "1"]
+            simulated = measure([seedbed, "exec", *options, "--", *command], place, limit)
             samples.append((native, simulated))
             costs.append([*title, native.seconds, verdict_of(native), simulated.seconds,
                           verdict_of(simulated), simulated.seconds / native.seconds])

@@ -5,9 +5,11 @@
 #include <cctype>
 #include <map>
 
+#include "sim/child/command.h"
 #include "sim/core/check.h"
 #include "sim/core/join.h"
 #include "sim/core/strings.h"
+#include "sim/driver/flaky/suite/listing.h"
 #include "sim/driver/flaky/suite/native_commands.h"
 #include "sim/driver/flaky/suite/test_runner.h"
 #include "sim/guest/code/runtime_files.h"
@@ -53,7 +55,7 @@ bool is_go_test_name(const std::string& line) {
          std::ranges::all_of(line, is_letter);
 }
 
-void add_go_tests(TestBinary binary, std::vector<SuiteTest>& tests) {
+void add_go_tests(TestBinary binary, const SuiteRequest& request, std::vector<SuiteTest>& tests) {
   CommandWords& arguments = binary.arguments;
   for (std::string& word : arguments) {
     if (word.starts_with("--test.")) word.erase(0, 1);
@@ -70,18 +72,21 @@ void add_go_tests(TestBinary binary, std::vector<SuiteTest>& tests) {
   std::map<std::string, std::vector<std::string>> selections;  // by test
   for (const GoPattern& pattern : go_patterns_of(filter)) {
     const std::string list = "-test.list=" + (pattern.tests.empty() ? "." : pattern.tests);
-    const NativeAnswer answer =
-        ask_natively(binary.command_with(joined_words({{list}, arguments})), binary.directory);
-    if (!answer.error.empty()) return tests.push_back(binary.unlisted(answer.error));
-    for (const std::string& name : split_words(answer.output, "\n")) {
+    const Listing listing =
+        run_listing(binary.call("go", joined_words({{list}, arguments})), request);
+    if (!listing.error.empty()) return tests.push_back(binary.unlisted(listing.error));
+    for (const std::string& name : listing.lines) {
       if (is_go_test_name(name))
         selections[name].push_back(fmt::format("^{}${}", name, pattern.subtests));
     }
   }
+  // This is how `go test -json` learns the results, from Go 1.20 on.
+  const bool has_marks =
+      binary_contains(find_on_path(binary.path, "", {}), "testing.(*chattyFlag).Set");
   for (const auto& [name, patterns] : selections) {
-    const CommandWords own{"-test.run=" + join_with(patterns, "|"), "-test.v"};
-    tests.push_back({binary.group, name, binary.command_with(joined_words({own, arguments})),
-                     binary.directory});
+    const CommandWords own{"-test.run=" + join_with(patterns, "|"),
+                           has_marks ? "-test.v=test2json" : "-test.v"};
+    tests.push_back(binary.call("go", joined_words({own, arguments}), name));
   }
 }
 
@@ -109,7 +114,8 @@ std::vector<TestBinary> build_go_tests(const SuiteRequest& request) {
   const CallRecorder recorder(request.folder, /*copies_binaries=*/true);
   words.insert(words.begin() + static_cast<ptrdiff_t>(position),
                fmt::format("-exec=sh \"{}\"", recorder.script()));
-  std::vector<TestBinary> binaries = recorder.record(joined_words({request.launcher, words}));
+  CallRecorder::run(joined_words({request.launcher, words}));
+  std::vector<TestBinary> binaries = recorder.calls();
   for (TestBinary& binary : binaries) {
     const auto folder = binary.directory.lexically_proximate(std::filesystem::current_path());
     binary.group = folder == "." ? std::filesystem::path(binary.path).stem() : folder;
@@ -123,19 +129,13 @@ std::vector<SuiteTest> list_go_tests(const SuiteRequest& request) {
   std::vector<SuiteTest> tests;
   for (const TestBinary& binary :
        builds ? build_go_tests(request) : std::vector{binary_of(request)})
-    add_go_tests(binary, tests);
+    add_go_tests(binary, request, tests);
   for (SuiteTest& test : tests) test.is_built = builds;
   return tests;
 }
 
-bool was_go_test_skipped(const SuiteTest& test, std::string_view output) {
-  const auto has = [&](const std::string& text) { return output.find(text) != output.npos; };
-  return has("--- SKIP: " + test.name + " (") ||
-         (has("testing: warning: no tests to run") && !has("--- PASS: " + test.name + " ("));
-}
-
 }  // namespace
 
-TestRunner go_test_runner() { return {"go", is_go_command, list_go_tests, was_go_test_skipped}; }
+TestRunner go_test_runner() { return {"go", is_go_command, list_go_tests}; }
 
 }  // namespace seedbed

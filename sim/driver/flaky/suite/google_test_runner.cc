@@ -2,8 +2,10 @@
 #include <algorithm>
 
 #include "sim/core/strings.h"
+#include "sim/driver/flaky/suite/listing.h"
 #include "sim/driver/flaky/suite/native_commands.h"
 #include "sim/driver/flaky/suite/test_runner.h"
+#include "sim/guest/stalls/test_gate.h"
 
 namespace seedbed {
 namespace {
@@ -26,37 +28,30 @@ std::string google_test_filter(std::string name) {
 // may end in a comment with a parameter.
 std::vector<SuiteTest> list_google_tests(const SuiteRequest& request) {
   TestBinary binary = binary_of(request);
-  const NativeAnswer answer =
-      ask_natively(binary.command_with(joined_words({binary.arguments, {"--gtest_list_tests"}})),
-                   binary.directory);
-  if (!answer.error.empty()) return {binary.unlisted(answer.error)};
+  const Listing listing = run_listing(
+      binary.call("gtest", joined_words({binary.arguments, {"--gtest_list_tests"}})), request);
+  if (!listing.error.empty()) return {binary.unlisted(listing.error)};
+  binary.launcher = with_variables(
+      binary.launcher, {"GTEST_OUTPUT=json:" + std::string(guest::TestGate::kReportFile)});
   take_option(binary.arguments, "--gtest_filter");
   take_option(binary.arguments, "--gtest_color");
   std::vector<SuiteTest> tests;
   std::string suite;
-  for (const std::string& line : split_words(answer.output, "\n")) {
+  for (const std::string& line : listing.lines) {
     const std::string text = line.substr(0, line.find("  # "));
     if (!text.starts_with("  ")) {
       suite = text.ends_with('.') ? text : "";
     } else if (!suite.empty()) {
       const std::string name = suite + text.substr(2);
       tests.push_back(
-          {binary.group, name,
-           binary.command_with(joined_words({binary.arguments, {google_test_filter(name)}})),
-           binary.directory});
+          binary.call("gtest", joined_words({binary.arguments, {google_test_filter(name)}}), name));
     }
   }
   return tests;
 }
 
-bool was_google_test_skipped(const SuiteTest& /*test*/, std::string_view output) {
-  return output.find("[  PASSED  ] 0 tests.") != output.npos;
-}
-
 }  // namespace
 
-TestRunner google_test_runner() {
-  return {"gtest", is_google_test_binary, list_google_tests, was_google_test_skipped};
-}
+TestRunner google_test_runner() { return {"gtest", is_google_test_binary, list_google_tests}; }
 
 }  // namespace seedbed

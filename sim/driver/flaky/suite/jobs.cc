@@ -7,103 +7,111 @@
 
 #include "sim/core/join.h"
 #include "sim/driver/cycle.h"
-#include "sim/driver/flaky/go_test_binary.h"
 #include "sim/driver/flaky/search.h"
 #include "sim/driver/flaky/suite/native_commands.h"
 #include "sim/driver/flaky/suite/rebuild.h"
 #include "sim/driver/flaky/worker_json.h"
 #include "sim/driver/outcome.h"
+#include "sim/explore/twice.h"
+#include "sim/run/branch/seed_runner.h"
 #include "sim/run/roles/exec_names.h"
 
 namespace seedbed {
 namespace {
 
-std::string printed_by(const ObservedRun& run) {
-  std::string output;
-  for (const auto& [descriptor, bytes] : run.output) output += bytes;
-  return output;
+bool has_reached(const RunResult& result, std::string_view probe) {
+  return std::ranges::any_of(result.probes,
+                             [&](const auto& one) { return one.first == probe && one.second > 0; });
 }
 
-// The limit on virtual time is the exception: only some schedules may reach it.
-SeedReport report_of_finding(const CampaignFinding& finding) {
-  if (classify(finding) == SearchOutcome::kNondeterminism)
-    return {SeedReport::Kind::kDifference, finding.message};
-  const bool is_limit =
-      finding.check == exec_names::kWithinLimits && finding.diagnosis.cause != Cause::kTimeLimit;
-  const bool fails = tells_of_a_bug(finding) && can_be_recorded(finding) && !is_limit;
-  return {fails ? SeedReport::Kind::kFailure : SeedReport::Kind::kGap, finding.message};
+SeedReport::Kind kind_of_run(const RunResult& result) {
+  if (result.verdict == Verdict::kPass) return SeedReport::Kind::kPass;
+  if (has_reached(result, exec_names::kSkippedProbe)) return SeedReport::Kind::kSkip;
+  // The limit on virtual time is the exception: only some schedules may reach it.
+  const bool is_limit = result.reason_check == exec_names::kWithinLimits &&
+                        result.diagnosis.cause != Cause::kTimeLimit;
+  return classify(result.verdict) == SearchOutcome::kFinding && !is_limit
+             ? SeedReport::Kind::kFailure
+             : SeedReport::Kind::kGap;
+}
+
+SeedReport report_of_run(const RunResult& result) {
+  return {kind_of_run(result), result.reason,
+          failure_name_of(result.reason_check, result.diagnosis),
+          has_reached(result, exec_names::kSequentialProbe)};
 }
 
 }  // namespace
 
 SeedReport parse_seed_report(const std::string& text) {
-  const auto kind = static_cast<SeedReport::Kind>(text.at(0));
-  return {kind, text.substr(1)};
+  const WorkerJson fields = WorkerJson::parse(text);
+  return {fields.at(0).get<SeedReport::Kind>(), fields.at(1), fields.at(2),
+          fields.at(3).get<bool>()};
 }
 
-SuiteJob::SuiteJob(const SuiteTest& test, const SuitePlan& plan, const DriverContext& context,
+SuiteJob::SuiteJob(const SuiteTest& test, int max_stall_ms, const SuitePlan& plan,
                    const MessageSocket& parent)
-    : test_(test),
-      plan_(plan),
-      search_(plan.search),
-      context_{.protocols = context.protocols,
-               .revision = context.revision,
-               .interrupted = context.interrupted},
-      parent_(parent) {
+    : max_stall_ms_(max_stall_ms), plan_(plan), search_(plan.search), parent_(parent) {
   if (test.is_built) search_.build = describe_build(test, plan.runner, plan.command);
   std::filesystem::current_path(test.directory);
+  scenario_ = scenario_of(test, plan.scenario, max_stall_ms);
   search_.hunt.workers = 1;
   search_.hunt.time.reset();
   search_.keeps_going = false;
-  search_.display.write_back = results_of_go_test(test.command);
+  search_.seeks_others = false;
 }
 
 void SuiteJob::send(const SeedReport& report) const {
-  parent_.send(static_cast<char>(report.kind) + report.message);
+  parent_.send(to_message({report.kind, report.message, report.identity, report.is_sequential}));
 }
 
-void SuiteJob::run_first_seed(uint64_t seed) const {
-  const ObservedRun run =
-      observe_run(plan_.scenario_of(test_.command), seed, nullptr, search_.display);
-  const RunResult& result = run.result;
-  if (result.verdict == Verdict::kPass) {
-    return send({plan_.runner.was_skipped(test_, printed_by(run)) ? SeedReport::Kind::kSkip
-                                                                  : SeedReport::Kind::kPass});
+bool SuiteJob::is_compared(uint64_t seed) const {
+  return is_run_twice(seed, search_.hunt.twice_permille);
+}
+
+SeedReport SuiteJob::run_without_snapshot(Runner& runner, const Scenario& scenario,
+                                          uint64_t seed) const {
+  const RunResult result = runner.run(scenario, seed);
+  const std::string difference =
+      is_compared(seed) ? difference_when_run_again(runner, scenario, result) : "";
+  return difference.empty() ? report_of_run(result)
+                            : SeedReport{SeedReport::Kind::kDifference, difference};
+}
+
+void SuiteJob::run_seeds(const SeedSlice& seeds) const {
+  Runner runner;
+  SeedRunner sharing(runner, {.first = seeds.first, .count = seeds.count});
+  for (uint64_t seed = seeds.first; seed - seeds.first < seeds.count; ++seed)
+    send(is_compared(seed) ? run_without_snapshot(runner, scenario_, seed)
+                           : report_of_run(sharing.run(scenario_, seed)));
+}
+
+void SuiteJob::run_tests(const std::vector<const SuiteTest*>& tests, uint64_t seed) const {
+  Runner runner;
+  std::optional<TestStart> start;
+  if (!is_compared(seed)) start.emplace(scenario_, seed);
+  send({SeedReport::Kind::kStart, start ? start->obstacle() : ""});
+  if (start && !start->obstacle().empty()) start.reset();
+  for (const SuiteTest* test : tests) {
+    if (start && !start->obstacle().empty())
+      start.emplace(scenario_, seed);  // a test has spoilt it
+    const std::optional<RunResult> resumed = start ? start->run(test->id) : std::nullopt;
+    // A program may notice a snapshot. A failure runs without one when it is explained.
+    send(resumed && kind_of_run(*resumed) != SeedReport::Kind::kGap
+             ? report_of_run(*resumed)
+             : run_without_snapshot(runner, scenario_of(*test, plan_.scenario, max_stall_ms_),
+                                    seed));
   }
-  send(report_of_finding({.verdict = std::string(to_string(result.verdict)),
-                          .check = result.reason_check,
-                          .message = result.reason,
-                          .diagnosis = result.diagnosis}));
 }
 
-void SuiteJob::run_seeds(const SeedSlice& seeds,
-                         std::optional<std::chrono::milliseconds> time) const {
-  CampaignOptions options = search_.hunt;
-  options.scenarios = {plan_.scenario_of(test_.command)};
-  options.first_seed = seeds.first;
-  options.seeds = seeds.count;
-  options.time = time;
-  options.judge_coverage = false;
-  options.first_twice = false;
-  uint64_t sent = 0;
-  options.progress = [&](const CampaignResult& so_far) {
-    for (; sent < so_far.runs; ++sent) {  // one worker runs the seeds in order
-      const auto found =
-          std::ranges::find(so_far.findings, seeds.first + sent, &CampaignFinding::seed);
-      send(found == so_far.findings.end() ? SeedReport() : report_of_finding(*found));
-    }
-  };
-  const CampaignResult result = run_campaign(options);
-  options.progress(result);
-  if (!result.failure.empty()) send({SeedReport::Kind::kGap, result.failure});
-}
-
-void SuiteJob::explain(uint64_t seed, const std::string& reproducer) {
+void SuiteJob::explain(uint64_t seed, const std::string& reproducer, const DriverContext& context) {
   search_.hunt.first_seed = seed;
   search_.hunt.seeds = 1;
   search_.record = reproducer;
-  const CommandResult report =
-      search_for_failure(plan_.scenario_of(test_.command), search_, context_);
+  const DriverContext silent{.protocols = context.protocols,
+                             .revision = context.revision,
+                             .interrupted = context.interrupted};
+  const CommandResult report = search_for_failure(scenario_, search_, silent);
   const ObservedRun none;
   const ObservedRun& run = report.run ? *report.run : none;
   parent_.send(
@@ -115,32 +123,32 @@ void SuiteJob::explain(uint64_t seed, const std::string& reproducer) {
                   {"notes", report.notes},
                   {"refused_calls", join_with(run.refused_calls(), ", ")},
                   {"reached_time_limit", run.result.diagnosis.cause == Cause::kTimeLimit},
-                  {"output", last_lines_of(printed_by(run))},
+                  {"output", last_lines_of(run.printed())},
                   {"reproducer", report.reproducer}}));
 }
 
-void apply_explanation(const std::string& text, TestRecord& record) {
+void apply_explanation(const std::string& text, TestRecord& record, TestFailure& failure) {
   const WorkerJson json = WorkerJson::parse(text);
   const auto text_of = [&](const char* field) { return json.at(field).get<std::string>(); };
-  record.explained = {.kind = static_cast<FailureKind>(json.at("kind").get<int>()),
-                      .evidence = text_of("evidence"),
-                      .shortest_stall_us = json.at("shortest_stall_us").get<uint64_t>(),
-                      .stalls = json.at("stalls").get<std::vector<std::string>>(),
-                      .notes = json.at("notes").get<std::vector<std::string>>(),
-                      .output = text_of("output"),
-                      .reproducer = text_of("reproducer")};
+  failure.kind = static_cast<FailureKind>(json.at("kind").get<int>());
+  failure.evidence = text_of("evidence");
+  failure.shortest_stall_us = json.at("shortest_stall_us").get<uint64_t>();
+  failure.stalls = json.at("stalls").get<std::vector<std::string>>();
+  failure.notes = json.at("notes").get<std::vector<std::string>>();
+  failure.output = text_of("output");
+  failure.reproducer = text_of("reproducer");
   const auto outcome = static_cast<SearchOutcome>(json.at("outcome").get<int>());
   if (outcome == SearchOutcome::kPass || outcome == SearchOutcome::kNondeterminism) {
-    record.difference = {record.failure->seed, "it failed at first, but not when it was repeated"};
+    record.difference = {failure.lowest.seed, "it failed at first, but not when it was repeated"};
     return;
   }
   const bool always_fails = record.status() == TestStatus::kAlwaysFails;
   const std::string refused = text_of("refused_calls");
   if (always_fails && !refused.empty())
-    record.explained.notes.push_back(fmt::format("Seedbed does not support {}.", refused));
-  if (outcome == SearchOutcome::kInconclusive ||
-      (always_fails && (!refused.empty() || json.at("reached_time_limit").get<bool>())))
-    record.gap = std::exchange(record.failure, std::nullopt);
+    failure.notes.push_back(fmt::format("Seedbed does not support {}.", refused));
+  failure.is_doubtful =
+      outcome == SearchOutcome::kInconclusive ||
+      (always_fails && (!refused.empty() || json.at("reached_time_limit").get<bool>()));
 }
 
 }  // namespace seedbed

@@ -14,37 +14,44 @@
 namespace seedbed {
 
 struct SeedReport {
-  enum class Kind : uint8_t { kPass, kSkip, kFailure, kDifference, kGap };
+  enum class Kind : uint8_t { kStart, kPass, kSkip, kFailure, kDifference, kGap };
 
   Kind kind = Kind::kPass;
-  std::string message = {};
+  std::string message = {};  // of a start: why it has no snapshot
+  std::string identity = {};
+  bool is_sequential = false;  // the test has used neither threads nor timers nor sockets
 };
+
 SeedReport parse_seed_report(const std::string& text);
 
 // Lives in a worker process, whose directory it changes. Each function blocks.
 class SuiteJob {
  public:
-  SuiteJob(const SuiteTest& test, const SuitePlan& plan, const DriverContext& context,
+  // `max_stall_ms` is 0 for the user's own limit.
+  SuiteJob(const SuiteTest& test, int max_stall_ms, const SuitePlan& plan,
            const MessageSocket& parent);
 
-  // Both send a SeedReport for each seed, in order. Only the first can tell a skipped test.
-  void run_first_seed(uint64_t seed) const;
-  // No seed begins after `time`.
-  void run_seeds(const SeedSlice& seeds, std::optional<std::chrono::milliseconds> time) const;
+  // Sends a SeedReport for each seed, in order.
+  void run_seeds(const SeedSlice& seeds) const;
+  // For `tests` with the same command as the job's own. Sends a SeedReport for their shared start,
+  // and then one for each, in order.
+  void run_tests(const std::vector<const SuiteTest*>& tests, uint64_t seed) const;
   // Shrinks the run of that failing seed into the file `reproducer`, and sends one message.
-  void explain(uint64_t seed, const std::string& reproducer);
+  void explain(uint64_t seed, const std::string& reproducer, const DriverContext& context);
 
  private:
   void send(const SeedReport& report) const;
+  bool is_compared(uint64_t seed) const;
+  SeedReport run_without_snapshot(Runner& runner, const Scenario& scenario, uint64_t seed) const;
 
-  const SuiteTest& test_;
+  int max_stall_ms_;
   const SuitePlan& plan_;
+  Scenario scenario_;
   FailureSearchOptions search_;
-  DriverContext context_;
   const MessageSocket& parent_;
 };
 
-// Takes over the message of SuiteJob::explain().
-void apply_explanation(const std::string& text, TestRecord& record);
+// Takes over the message of SuiteJob::explain() about one `failure` of `record`.
+void apply_explanation(const std::string& text, TestRecord& record, TestFailure& failure);
 
 }  // namespace seedbed

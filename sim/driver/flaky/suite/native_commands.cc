@@ -49,8 +49,11 @@ CommandWords launcher_for(const std::vector<std::string>& variables) {
     const char* const own = std::getenv(name.c_str());
     if (name == "PWD" || name == "OLDPWD" || name == "SHLVL" || name == "_") continue;
     if (own != nullptr && variable == fmt::format("{}={}", name, own)) continue;
-    // A tool puts its own folder first, which would only make each printed command long.
-    if (own != nullptr && name == "PATH" && variable.ends_with(fmt::format(":{}", own))) continue;
+    // A tool puts its own folder first, which would only make each printed command long. npm
+    // also puts the project's programs there.
+    if (own != nullptr && name == "PATH" && variable.ends_with(fmt::format(":{}", own)) &&
+        variable.find("/node_modules/") == std::string::npos)
+      continue;
     launcher.push_back(variable);
   }
   std::sort(launcher.begin() + 1, launcher.end());
@@ -89,24 +92,20 @@ bool binary_contains(const std::string& path, std::string_view text) {
   return guest::code::ElfFile(path).bytes().find(text) != std::string_view::npos;
 }
 
-NativeAnswer ask_natively(const CommandWords& command, const std::filesystem::path& directory) {
-  const std::filesystem::path folder = make_scratch_folder();
-  const std::string errors = folder / "stderr";
-  const std::string line = fmt::format("exec 2>{}; cd {} && {}", shell_word(errors),
-                                       shell_word(directory.string()), shell_line_of(command));
-  const std::optional<std::string> result = Forked([&] {
-                                              const ShellResult shell = run_shell_line(line);
-                                              return (shell.succeeded ? "+" : "-") + shell.output;
-                                            }).wait(std::chrono::minutes(2));
-  NativeAnswer answer{.output = result && !result->empty() ? result->substr(1) : ""};
-  if (!result || !result->starts_with('+')) {
-    const std::string printed = answer.output + read_file(errors);
-    answer.error = result ? "failed" : "did not end within two minutes";
-    if (!printed.empty()) answer.error += ":\n" + indented(last_lines_of(printed));
-  }
-  std::error_code ignored;
-  std::filesystem::remove_all(folder, ignored);
-  return answer;
+std::string ask_natively(const CommandWords& command) {
+  const std::string line = shell_line_of(command) + " 2>&1";
+  return Forked([&] { return run_shell_line(line).output; })
+      .wait(std::chrono::minutes(2))
+      .value_or("");
+}
+
+std::string variable_of(const SuiteRequest& request, const std::string& name) {
+  CommandWords assignments = request.launcher;
+  return take_option(assignments, name).value_or(variables_of_process()[name]);
+}
+
+CommandWords with_variables(const CommandWords& launcher, const CommandWords& assignments) {
+  return joined_words({launcher.empty() ? CommandWords{"env"} : launcher, assignments});
 }
 
 TestBinary binary_of(const SuiteRequest& request) {
@@ -130,16 +129,31 @@ CallRecorder::~CallRecorder() {
   std::filesystem::remove_all(calls_, ignored);
 }
 
-std::vector<TestBinary> CallRecorder::record(const CommandWords& tool) const {
+std::string CallRecorder::add_file(const std::string& name, std::string_view text) const {
+  const std::filesystem::path path = calls_ / name;
+  std::filesystem::create_directories(path.parent_path());
+  OutputFile file(path);
+  file.write(text);
+  file.commit();
+  std::filesystem::permissions(path, std::filesystem::perms::owner_all);
+  return path;
+}
+
+std::string CallRecorder::run(const CommandWords& tool) {
   // The tool's progress and errors reach stderr. Its stdout says that tests have passed.
-  if (const ShellResult built = run_shell_line(shell_line_of(tool)); !built.succeeded) {
+  const ShellResult built = run_shell_line(shell_line_of(tool));
+  if (!built.succeeded) {
     throw ConfigError(fmt::format("the tests could not be built{}{}",
                                   built.output.empty() ? "" : ":\n",
                                   indented(last_lines_of(built.output))));
   }
+  return built.output;
+}
+
+std::vector<TestBinary> CallRecorder::calls() const {
   std::vector<TestBinary> binaries;
   for (const auto& call : std::filesystem::directory_iterator(calls_)) {
-    if (!call.is_directory()) continue;
+    if (!call.is_directory() || !std::filesystem::exists(call.path() / "words")) continue;
     const CommandWords words = split_terminated(read_file(call.path() / "words"), '\0');
     const std::filesystem::path directory = words.at(0);
     // The binary of a documentation test is gone by now.

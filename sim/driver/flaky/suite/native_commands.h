@@ -3,6 +3,7 @@
 
 #include <filesystem>
 #include <initializer_list>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -22,12 +23,14 @@ std::string program_of(const SuiteRequest& request);
 // True if `path` is an ELF file that contains `text`.
 bool binary_contains(const std::string& path, std::string_view text);
 
-struct NativeAnswer {
-  std::string output;  // stdout
-  std::string error;   // a phrase with the last lines that it printed; empty if it succeeded
-};
-// Blocks, for at most two minutes of processor time and sleep. The command gets no input.
-NativeAnswer ask_natively(const CommandWords& command, const std::filesystem::path& directory);
+// Blocks, for at most two minutes of processor time and sleep. Returns what the command prints to
+// stdout and stderr. It gets no input.
+std::string ask_natively(const CommandWords& command);
+
+// The value that the request's command would find in that variable; empty if it is not set.
+std::string variable_of(const SuiteRequest& request, const std::string& name);
+// The `launcher` that also makes these assignments.
+CommandWords with_variables(const CommandWords& launcher, const CommandWords& assignments);
 
 // How a test binary is called.
 struct TestBinary {
@@ -37,12 +40,16 @@ struct TestBinary {
   CommandWords arguments;
   std::filesystem::path directory;
 
-  CommandWords command_with(const CommandWords& words) const {
-    return joined_words({launcher, {path}, words});
+  // A call with `words` in the place of the arguments. Without a name, it is one that lists tests.
+  SuiteTest call(const std::string& runner, const CommandWords& words,
+                 const std::string& name = "") const {
+    return {group, name, joined_words({launcher, {path}, words}), directory, runner, name};
   }
   // The entry that stands for its tests if they cannot be listed.
   SuiteTest unlisted(const std::string& error) const {
-    return {group, "(all tests)", command_with(arguments), directory, error};
+    SuiteTest entry = call("", arguments, "(all tests)");
+    entry.listing_error = error;
+    return entry;
   }
 };
 // The binary that the request runs directly.
@@ -50,6 +57,8 @@ TestBinary binary_of(const SuiteRequest& request);
 
 // Lets a build tool say how it would call each test binary: with which arguments and variables, and
 // in which directory. The tool must run `sh SCRIPT BINARY ARGUMENT...` in place of each binary.
+// A plugin may instead make a folder `call-*` beside the script, with the files `variables` and
+// `words`. The words are the directory, the binary and the arguments, each ending in a zero.
 class CallRecorder {
  public:
   // Writes the script into `folder`. Temporary binaries need a copy, which stays there too.
@@ -59,9 +68,12 @@ class CallRecorder {
   CallRecorder& operator=(const CallRecorder&) = delete;
 
   std::string script() const { return calls_ / "record.sh"; }
-  // Blocks, without a limit. The groups of the result are empty. Throws ConfigError if the tool
-  // fails.
-  std::vector<TestBinary> record(const CommandWords& tool) const;
+  // Writes an executable file beside the script, and returns its path.
+  std::string add_file(const std::string& name, std::string_view text) const;
+  // Blocks, without a limit. Returns the tool's stdout. Throws ConfigError if the tool fails.
+  static std::string run(const CommandWords& tool);
+  // The groups of the result are empty.
+  std::vector<TestBinary> calls() const;
 
  private:
   std::filesystem::path calls_;
@@ -69,5 +81,8 @@ class CallRecorder {
 
 // The last lines of `text`, within a few thousand bytes.
 std::string last_lines_of(std::string_view text);
+
+// The plugins that run or are compiled outside of the simulation, by the names of their files.
+std::map<std::string, std::string> native_plugins();
 
 }  // namespace seedbed

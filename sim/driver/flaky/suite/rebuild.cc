@@ -66,19 +66,23 @@ class WorkingDirectory {
   std::filesystem::path before_ = std::filesystem::current_path();
 };
 
-SuiteTest build_again(const explore::TestBuild& build, const run::Scenario& data,
+SuiteTest build_again(const explore::TestBuild& build, const Scenario& scenario,
                       const std::filesystem::path& folder) {
   if (build.word().empty()) throw ConfigError("origin.build has no command");
-  const WorkingDirectory within(std::filesystem::path(".") / data.directory() / build.directory());
+  const WorkingDirectory within(std::filesystem::path(".") / scenario.data.directory() /
+                                build.directory());
   CommandWords command;
   for (const std::string& word : build.word()) command.push_back(revealed(word));
   SuiteRequest request = suite_request_of(command);
   request.folder = folder;
+  request.scenario = scenario;
   for (SuiteTest& test : test_runner_for(request, build.runner()).list(request)) {
     if (!build.group().empty() && test.group != build.group()) continue;
     if (!test.listing_error.empty())
       throw ConfigError(fmt::format("the listing of {} {}", test.group, test.listing_error));
-    if (test.name == build.test()) return std::move(test);
+    if (test.name != build.test()) continue;
+    if (test.is_skipped) throw ConfigError(fmt::format("the test {} is now skipped", test.name));
+    return std::move(test);
   }
   throw ConfigError(
       fmt::format("`{}` no longer has the test {}; if it has another name now, change "
@@ -121,9 +125,10 @@ Rebuilt rebuild_test(Reproducer& reproducer, const std::filesystem::path& folder
   if (build == nullptr)
     return has_variables_of_cargo(data) ? Rebuilt::kUnknownCommand : Rebuilt::kNothing;
   if (!folder.empty()) make_record_folder(folder);
-  const SuiteTest test =
-      build_again(*build, data, folder.empty() ? make_scratch_folder() : absolute(folder));
+  const SuiteTest test = build_again(*build, reproducer.scenario,
+                                     folder.empty() ? make_scratch_folder() : absolute(folder));
   data.set_command(without_placeholders(line_of_words(test.command)));
+  set_fields(reproducer.scenario, settings_of(test));
   // Only `env` and its assignments precede the absolute path of the binary.
   const auto binary = std::ranges::find_if(
       test.command, [](const std::string& word) { return word.starts_with('/'); });

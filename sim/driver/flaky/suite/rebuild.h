@@ -1,4 +1,4 @@
-// A suite's reproducer runs a binary that `go test` or `cargo test` has built. To judge the present
+// A suite's reproducer runs a binary that Go, Cargo or Maven has built. To judge the present
 // code, that binary must be built again, so the reproducer keeps the suite's command.
 #pragma once
 

@@ -1,6 +1,6 @@
 // Invariants:
 //   1. A free worker goes to the test that has had the least time, so every test gets its first
-//      seed before any gets a second.
+//      seed before any gets a second. Other tests join its job if they share its start.
 //   2. Each seed of a test is either waiting, in one job, or counted once.
 //   3. A seed that outlasts its turn is ended, and waits again with a longer turn.
 #include "sim/driver/flaky/suite/suite_hunt.h"
@@ -9,14 +9,16 @@
 
 #include <algorithm>
 #include <cctype>
+#include <deque>
 #include <list>
-#include <map>
 #include <optional>
+#include <set>
 
 #include "sim/child/usage_clock.h"
 #include "sim/core/hash.h"
 #include "sim/driver/files/reproducer_files.h"
 #include "sim/driver/flaky/suite/jobs.h"
+#include "sim/driver/flaky/suite/waiting_seeds.h"
 #include "sim/explore/worker_process.h"
 #include "sim/report/text.h"
 
@@ -37,18 +39,23 @@ constexpr size_t kColumnsOfName = 40;
 // After so many failures, a test that has never passed gets no more seeds. Under --time alone no
 // test does, because its rate is known well enough.
 constexpr size_t kEnoughFailures = 10;
+// The time of a test without threads, timers and sockets counts so many times.
+constexpr int kWeightOfSequentialTest = 8;
+// Fewer tests do not repay another start of their first seed.
+constexpr size_t kMinTestsOfFirstJob = 32;
 
 std::string real_time_text(Duration time) {
   return fmt::format("{:.1f} s", std::chrono::duration<double>(time).count());
 }
 
 // The hash tells apart the names that differ only in what a file's name leaves out.
-std::string reproducer_name_of(const SuiteTest& test) {
+std::string reproducer_name_of(const SuiteTest& test, const TestFailure& failure) {
   constexpr size_t kMaxLength = 80;
   std::string name = test.name.substr(0, kMaxLength);
   std::ranges::replace_if(
       name, [](unsigned char c) { return std::isalnum(c) == 0; }, '_');
-  uint64_t hash = hash_bytes(test.directory.native());
+  uint64_t hash =
+      hash_bytes(test.directory.native() + test.id + failure.identity, failure.max_stall_ms);
   for (const std::string& word : test.command) hash = mix(hash, hash_bytes(word));
   return fmt::format("{}-{:06x}{}", name, hash & 0xffffff, kReproducerSuffix);
 }
@@ -57,19 +64,104 @@ void keep_lowest(std::optional<SeedFinding>& kept, const SeedFinding& found) {
   if (!kept || found.seed < kept->seed) kept = found;
 }
 
+void add_failure(TestRecord& record, const SeedReport& report, uint64_t seed, int max_stall_ms) {
+  // A race may end in the same assertion as a timeout, so shorter stalls get an entry of their own.
+  auto same = std::ranges::find_if(record.failures, [&](const TestFailure& known) {
+    return known.identity == report.identity &&
+           (known.max_stall_ms == max_stall_ms || known.kind != FailureKind::kTightTimeout);
+  });
+  if (same == record.failures.end())
+    same =
+        record.failures.insert(same, {.identity = report.identity, .max_stall_ms = max_stall_ms});
+  if (same->max_stall_ms != max_stall_ms) return;
+  if (same->seeds.empty() || (seed < same->lowest.seed && !same->is_explained))
+    same->lowest = {seed, report.message};
+  same->seeds.push_back(seed);
+}
+
+// Removes the entries of add_failure() that have turned out to be no race.
+void drop_repeated_timeouts(TestRecord& record) {
+  std::set<std::string> known;
+  std::erase_if(record.failures, [&](const TestFailure& failure) {
+    if (known.insert(failure.identity).second || failure.kind == FailureKind::kRace) return false;
+    std::error_code ignored;
+    std::filesystem::remove(failure.reproducer, ignored);
+    return true;
+  });
+}
+
 class SuiteHunt {
  public:
   SuiteHunt(const SuitePlan& plan, const DriverContext& context, std::vector<TestRecord>& records)
       : plan_(plan), context_(context), progress_(context.make_display()) {
     for (TestRecord& record : records) {
-      if (record.test.listing_error.empty())
-        entries_.push_back({record, {{plan.search.hunt.first_seed, plan.search.hunt.seeds}}});
+      if (record.test.listing_error.empty()) entries_.push_back({record, new_round(0)});
     }
   }
 
+  void hunt() {
+    const auto wants = [&](const Entry& entry) { return wants_seeds(entry); };
+    do {
+      run_seeds();
+      const auto paused = SuiteClock::now();
+      explain_failures();
+      begin_ += SuiteClock::now() - paused;
+      for (Entry& entry : entries_) go_below_margin(entry);
+    } while (!context_.interrupted() && time_left() > Duration::zero() &&
+             std::ranges::any_of(entries_, wants));
+  }
+
+ private:
+  // The seeds of a test with one limit for its stalls.
+  struct Round {
+    WaitingSeeds waiting;
+    int max_stall_ms = 0;  // 0: the user's own
+    uint64_t failures = 0;
+    bool has_passed = false;
+  };
+
+  struct Entry {
+    Duration cost() const {
+      return record.time /
+             std::max<int64_t>(static_cast<int64_t>(record.runs + record.runs_below_margin), 1);
+    }
+    Duration had() const {
+      return (record.time + cost() * queued) * (is_sequential ? kWeightOfSequentialTest : 1);
+    }
+
+    TestRecord& record;
+    Round round;
+    int64_t queued = 0;         // its seeds in jobs
+    bool is_sequential = true;  // in all seeds so far
+    Duration last_turn{};       // the longest that a seed has used up
+  };
+
+  struct Run {
+    Entry* entry = nullptr;
+    uint64_t seed = 0;
+  };
+
+  struct Job {
+    Job(std::deque<Run> own, const WorkerProcess::Work& work)
+        : runs(std::move(own)), process(work) {}
+
+    std::deque<Run> runs;  // that it has yet to report; never empty
+    WorkerProcess process;
+    TestFailure* explained = nullptr;
+    bool is_starting = false;  // the start that its tests share
+    Duration turn{};           // of each run, at least
+    SuiteClock::time_point seed_began = SuiteClock::now();
+    UsageClock usage{std::chrono::milliseconds(200)};  // of that seed
+  };
+  using Jobs = std::list<Job>;
+
+  Round new_round(int max_stall_ms) const {
+    return {WaitingSeeds({plan_.search.hunt.first_seed, plan_.search.hunt.seeds}), max_stall_ms};
+  }
+
   void run_seeds() {
-    while (!context_.interrupted() && time_left() > Duration::zero()) {
-      while (jobs_.size() < plan_.search.hunt.workers && start_seeds()) {
+    while (!context_.interrupted() && time_left() > Duration::zero() && !is_time_to_explain()) {
+      while (jobs_.size() < plan_.search.hunt.workers && start_job()) {
       }
       if (jobs_.empty()) return;
       show_progress_of_seeds();
@@ -79,46 +171,46 @@ class SuiteHunt {
     while (!jobs_.empty()) end_job(jobs_.begin());
   }
 
+  // Only an explanation shows a margin, so the last quarter of --time comes after the first ones.
+  bool is_time_to_explain() const {
+    return !has_explained_ && plan_.search.shrinks && plan_.search.hunt.time &&
+           time_left() < *plan_.search.hunt.time / 4 &&
+           std::ranges::any_of(entries_, [](const Entry& one) { return one.round.failures > 0; });
+  }
+
   void explain_failures() {
-    std::vector<Entry*> failing;
+    has_explained_ = true;
+    std::vector<std::pair<Entry*, TestFailure*>> failing;
     for (Entry& entry : entries_) {
-      if (entry.record.failure && !entry.record.difference) failing.push_back(&entry);
+      std::vector<TestFailure>& failures = entry.record.failures;
+      for (size_t i = 0; i < std::min(failures.size(), kMaxExplainedFailures); ++i) {
+        if (!entry.record.difference && !std::exchange(failures[i].is_explained, true))
+          failing.emplace_back(&entry, &failures[i]);
+      }
     }
     for (size_t next = 0; !context_.interrupted() && (next < failing.size() || !jobs_.empty());) {
-      while (next < failing.size() && jobs_.size() < plan_.search.hunt.workers)
-        start_explanation(*failing[next++]);
+      for (; next < failing.size() && jobs_.size() < plan_.search.hunt.workers; ++next)
+        start_explanation(*failing[next].first, *failing[next].second);
       progress_->show(
           fmt::format("[{}/{} failures] shrinking", next - jobs_.size(), failing.size()));
       const auto job = wait_for_job();
       if (job == jobs_.end()) continue;
       if (const auto text = job->process.socket().receive())
-        apply_explanation(*text, job->entry.record);
+        apply_explanation(*text, job->runs.front().entry->record, *job->explained);
       job->process.finish();
       jobs_.erase(job);
     }
   }
 
- private:
-  struct Entry {
-    TestRecord& record;
-    std::map<uint64_t, uint64_t> waiting;  // the lengths of ranges of seeds, by their first seeds
-    size_t jobs = 0;
-    Duration expected{};   // what its jobs will take
-    Duration last_turn{};  // the longest that a seed has used up
-  };
-  struct Job {
-    Job(Entry& owner, const WorkerProcess::Work& work) : entry(owner), process(work) {}
-
-    Entry& entry;
-    WorkerProcess process;
-    SeedSlice seeds;  // that it has yet to report
-    bool has_reported = false;
-    Duration expected{};
-    Duration turn{};
-    SuiteClock::time_point seed_began = SuiteClock::now();
-    UsageClock usage{std::chrono::milliseconds(200)};  // of that seed
-  };
-  using Jobs = std::list<Job>;
+  void go_below_margin(Entry& entry) const {
+    drop_repeated_timeouts(entry.record);
+    for (const TestFailure& failure : entry.record.failures) {
+      if (failure.kind != FailureKind::kTightTimeout) continue;
+      const int below = max_stall_below(failure.shortest_stall_us, plan_.scenario);
+      if (below > 0 && (entry.round.max_stall_ms == 0 || below < entry.round.max_stall_ms))
+        entry.round = new_round(below);
+    }
+  }
 
   Duration time_left() const {
     return plan_.search.hunt.time ? *plan_.search.hunt.time - (SuiteClock::now() - begin_)
@@ -127,11 +219,18 @@ class SuiteHunt {
 
   bool wants_seeds(const Entry& entry) const {
     const TestRecord& record = entry.record;
-    const bool has_failed_enough = record.failing_seeds.size() >= kEnoughFailures &&
-                                   (record.passes == 0 || !plan_.has_seed_limit);
+    const Round& round = entry.round;
+    const bool has_failed_enough =
+        round.failures >= kEnoughFailures && (!round.has_passed || !plan_.has_seed_limit);
     // An inconclusive seed is as a rule an expensive one, and others like it would follow.
-    return !entry.waiting.empty() && !record.is_skipped && !record.gap && !record.difference &&
-           !has_failed_enough;
+    return !round.waiting.empty() && !(record.is_skipped && record.runs == 0) && !record.gap &&
+           !record.difference && !has_failed_enough;
+  }
+
+  // Until a seed has ended, nothing is known of the cost of others.
+  bool is_ready(const Entry& entry) const {
+    return wants_seeds(entry) &&
+           !(entry.queued > 0 && (entry.record.runs == 0 || entry.record.unfinished));
   }
 
   // What `entry` may still take, if all tests that want seeds are to end with the same time.
@@ -143,62 +242,88 @@ class SuiteHunt {
       total += other.record.time;
       ++count;
     }
-    return std::max(total / count - entry.record.time, Duration::zero());
+    return std::max(total / std::max<int64_t>(count, 1) - entry.record.time, Duration::zero());
   }
 
-  bool start_seeds() {
+  bool start_job() {
     Entry* next = nullptr;
-    const auto had = [](const Entry& entry) { return entry.record.time + entry.expected; };
     for (Entry& entry : entries_) {
-      // Until a seed has ended, nothing is known of the cost of others.
-      const bool is_waiting = entry.jobs > 0 && (entry.record.runs == 0 || entry.record.unfinished);
-      if (wants_seeds(entry) && !is_waiting && (next == nullptr || had(entry) < had(*next)))
-        next = &entry;
+      if (is_ready(entry) && (next == nullptr || entry.had() < next->had())) next = &entry;
     }
-    if (next != nullptr) start_seeds_of(*next);
-    return next != nullptr;
+    if (next == nullptr) return false;
+    const std::deque<Run> runs = plan_.runner.shares_start ? tests_beside(*next) : seeds_of(*next);
+    const bool shares_start = runs.front().entry != runs.back().entry;
+    Job& job = jobs_.emplace_back(runs, [&](const MessageSocket& parent) {
+      const SuiteJob work(next->record.test, next->round.max_stall_ms, plan_, parent);
+      if (!shares_start) return work.run_seeds({runs.front().seed, runs.size()});
+      std::vector<const SuiteTest*> tests;
+      for (const Run& run : runs) tests.push_back(&run.entry->record.test);
+      work.run_tests(tests, runs.front().seed);
+    });
+    job.is_starting = shares_start;
+    job.turn = kShortestTurn;
+    if (plan_.search.hunt.time)
+      job.turn =
+          std::max(share_of(*next), std::min<Duration>(job.turn, *plan_.search.hunt.time / 4));
+    for (const Run& run : runs) {
+      run.entry->round.waiting.take(run.seed);
+      ++run.entry->queued;
+    }
+    return true;
   }
 
-  void start_seeds_of(Entry& entry) {
-    const TestRecord& record = entry.record;
-    const bool is_first = record.runs == 0;
-    const Duration cost = is_first ? Duration() : record.time / static_cast<int64_t>(record.runs);
-    Duration turn = kShortestTurn;
-    std::optional<std::chrono::milliseconds> time;
-    if (plan_.search.hunt.time) {
-      const Duration share = share_of(entry);
-      turn = std::max(share, std::min<Duration>(turn, *plan_.search.hunt.time / 4));
-      time = std::chrono::ceil<std::chrono::milliseconds>(std::max(share, kUsualJobTime / 10));
-    }
-    const auto [first, waiting] = *entry.waiting.begin();
-    entry.waiting.erase(first);
-    SeedSlice seeds{.first = first, .count = 1};
-    if (!is_first) {
-      // A test that has only failed so far may need no more than a few seeds.
-      const uint64_t batches =
-          record.passes == 0 ? 0 : kUsualJobTime / (cost * kSeedsOfBatch + 1ms);
-      seeds.count = kSeedsOfBatch - (first - 1) % kSeedsOfBatch + batches / 2 * kSeedsOfBatch;
-      if (record.passes == 0) seeds.count = kEnoughFailures - record.runs % kEnoughFailures;
-      seeds.count = std::min(seeds.count, waiting);
-    }
-    if (seeds.count < waiting) entry.waiting[first + seeds.count] = waiting - seeds.count;
-    Job& job = jobs_.emplace_back(entry, [&](const MessageSocket& parent) {
-      const SuiteJob work(record.test, plan_, context_, parent);
-      is_first ? work.run_first_seed(seeds.first) : work.run_seeds(seeds, time);
-    });
-    job.seeds = seeds;
-    job.expected = cost * static_cast<int64_t>(seeds.count);
-    job.turn = std::max({turn, cost * kGrowthOfTurn, entry.last_turn * kGrowthOfTurn});
-    ++entry.jobs;
-    entry.expected += job.expected;
+  // Consecutive seeds of one test.
+  std::deque<Run> seeds_of(Entry& entry) const {
+    const Round& round = entry.round;
+    const uint64_t first = round.waiting.next_from(0);
+    const uint64_t batches = kUsualJobTime / (entry.cost() * kSeedsOfBatch + 1ms);
+    uint64_t count = kSeedsOfBatch - (first - 1) % kSeedsOfBatch + batches / 2 * kSeedsOfBatch;
+    // A test that has only failed so far may need no more than a few seeds.
+    if (!round.has_passed) count = kEnoughFailures - round.failures % kEnoughFailures;
+    if (plan_.search.hunt.time)
+      count = std::min<uint64_t>(
+          count, std::max(share_of(entry), kUsualJobTime / 10) / (entry.cost() + 1ms));
+    std::deque<Run> runs{{&entry, first}};
+    while (entry.record.runs > 0 && runs.size() < count &&
+           round.waiting.contains(first + runs.size()))
+      runs.push_back({&entry, first + runs.size()});
+    return runs;
   }
 
-  void start_explanation(Entry& entry) {
-    const TestRecord& record = entry.record;
-    jobs_.emplace_back(entry, [&](const MessageSocket& parent) {
-      SuiteJob(record.test, plan_, context_, parent)
-          .explain(record.failure->seed, plan_.folder / reproducer_name_of(record.test));
-    });
+  // One seed of `entry`, and of the tests that can share its start. Under --time, those that have
+  // had much more than `entry` sit this seed out.
+  std::deque<Run> tests_beside(Entry& entry) {
+    const SuiteTest& test = entry.record.test;
+    const bool is_first = entry.record.runs == 0;
+    const uint64_t seed = entry.round.waiting.next_from(is_first ? 0 : next_seed_);
+    next_seed_ = std::max(next_seed_, seed + 1);
+    std::deque<Run> runs;
+    for (Entry& other : entries_) {
+      // A test whose first seed is under way would otherwise need a start of its own for this one.
+      const bool is_due = plan_.search.hunt.time ? is_ready(other) && other.had() <= 2 * entry.had()
+                                                 : wants_seeds(other);
+      if (is_due && other.round.waiting.contains(seed) &&
+          other.round.max_stall_ms == entry.round.max_stall_ms &&
+          other.record.test.command == test.command &&
+          other.record.test.directory == test.directory)
+        runs.push_back({&other, seed});
+    }
+    std::ranges::stable_sort(
+        runs, {}, [](const Run& run) { return std::pair(run.entry->last_turn, run.entry->had()); });
+    const size_t share =
+        std::max(entries_.size() / plan_.search.hunt.workers + 1, kMinTestsOfFirstJob);
+    if (is_first) runs.resize(std::min(runs.size(), share));
+    return runs;
+  }
+
+  void start_explanation(Entry& entry, TestFailure& failure) {
+    const SuiteTest& test = entry.record.test;
+    const auto explain = [&](const MessageSocket& parent) {
+      SuiteJob(test, failure.max_stall_ms, plan_, parent)
+          .explain(failure.lowest.seed, plan_.folder / reproducer_name_of(test, failure), context_);
+    };
+    jobs_.emplace_back(std::deque<Run>{{&entry, failure.lowest.seed}}, explain).explained =
+        &failure;
   }
 
   // Blocks for a short time. Returns a job that has a message or has ended, or else the end.
@@ -211,35 +336,58 @@ class SuiteHunt {
   }
 
   void take_seed_report(Jobs::iterator job) {
-    TestRecord& record = job->entry.record;
     const std::optional<std::string> text = job->process.socket().receive();
-    if (!text) {
-      if (!job->has_reported) keep_lowest(record.gap, {job->seeds.first, "its worker has died"});
-      job->process.finish();
-      return end_job(job);
-    }
-    const SeedReport report = parse_seed_report(*text);
-    const SeedFinding found{job->seeds.first, report.message};
-    if (record.unfinished && record.unfinished->seed == found.seed) record.unfinished.reset();
-    switch (report.kind) {
-      case SeedReport::Kind::kPass: ++record.passes; break;
-      case SeedReport::Kind::kSkip: record.is_skipped = true; break;
-      case SeedReport::Kind::kDifference: keep_lowest(record.difference, found); break;
-      case SeedReport::Kind::kGap: keep_lowest(record.gap, found); break;
-      case SeedReport::Kind::kFailure:
-        record.failing_seeds.push_back(found.seed);
-        keep_lowest(record.failure, found);
-    }
-    record.runs += record.is_skipped ? 0 : 1;
-    job->seeds = {found.seed + 1, std::max<uint64_t>(job->seeds.count, 1) - 1};
-    job->has_reported = true;
+    const SeedReport report =
+        text ? parse_seed_report(*text) : SeedReport{SeedReport::Kind::kGap, "its worker has died"};
     charge(*job);
-    if (record.gap && job->seeds.count > 0) end_job(job);
+    job->is_starting = false;
+    if (report.kind == SeedReport::Kind::kStart) {
+      if (!report.message.empty() && obstacles_.insert(report.message).second)
+        context_.warn("the runner starts anew for each test, for lack of a snapshot: " +
+                      report.message);
+      return;
+    }
+    const Run run = job->runs.front();
+    job->runs.pop_front();
+    --run.entry->queued;
+    count(run, report);
+    if (!text || job->runs.empty()) job->process.finish();
+    if (!text || job->runs.empty() ||
+        (run.entry->record.gap && job->runs.front().entry == run.entry))
+      end_job(job);
   }
 
+  static void count(const Run& run, const SeedReport& report) {
+    TestRecord& record = run.entry->record;
+    Round& round = run.entry->round;
+    const bool is_below_margin = round.max_stall_ms > 0;
+    if (record.unfinished && record.unfinished->seed == run.seed) record.unfinished.reset();
+    run.entry->is_sequential &= report.is_sequential;
+    switch (report.kind) {
+      case SeedReport::Kind::kStart: return;
+      case SeedReport::Kind::kSkip: record.is_skipped = true; return;
+      case SeedReport::Kind::kDifference:
+        keep_lowest(record.difference, {run.seed, report.message});
+        break;
+      case SeedReport::Kind::kGap: keep_lowest(record.gap, {run.seed, report.message}); break;
+      case SeedReport::Kind::kPass:
+        round.has_passed = true;
+        record.passes += is_below_margin ? 0 : 1;
+        break;
+      case SeedReport::Kind::kFailure:
+        ++round.failures;
+        if (!is_below_margin) record.failing_seeds.push_back(run.seed);
+        add_failure(record, report, run.seed, round.max_stall_ms);
+    }
+    ++(is_below_margin ? record.runs_below_margin : record.runs);
+  }
+
+  // All tests of a job pay for the start that they share.
   static void charge(Job& job) {
     const auto now = SuiteClock::now();
-    job.entry.record.time += now - job.seed_began;
+    const int64_t payers = std::min<int64_t>(std::ssize(job.runs), job.is_starting ? INT64_MAX : 1);
+    for (int64_t i = 0; i < payers; ++i)
+      job.runs[i].entry->record.time += (now - job.seed_began) / payers;
     job.seed_began = now;
     job.usage = UsageClock(job.usage.period());
   }
@@ -247,46 +395,46 @@ class SuiteHunt {
   void end_late_jobs() {
     for (auto next = jobs_.begin(); next != jobs_.end();) {
       const auto job = next++;
-      if (job->seeds.count == 0) continue;
-      Entry& entry = job->entry;
+      Entry& entry = *job->runs.front().entry;
+      const uint64_t seed = job->runs.front().seed;
       if (job->usage.is_due()) job->usage.add(usage_of_trees({job->process.pid()}));
       if (job->usage.used() > plan_.search.hunt.run_timeout) {
-        keep_lowest(
-            entry.record.gap,
-            {job->seeds.first, fmt::format("the run was still going after {} (--run-timeout)",
-                                           real_time_text(plan_.search.hunt.run_timeout))});
+        keep_lowest(entry.record.gap,
+                    {seed, fmt::format("the run was still going after {} (--run-timeout)",
+                                       real_time_text(plan_.search.hunt.run_timeout))});
         end_job(job);
-      } else if (SuiteClock::now() - job->seed_began > job->turn && is_in_the_way(entry)) {
-        entry.last_turn = SuiteClock::now() - job->seed_began;
-        note_unfinished(*job);
-        end_job(job);
-      } else if (time_left() <= Duration::zero() &&
-                 SuiteClock::now() - job->seed_began > job->turn) {
-        note_unfinished(*job);
+        continue;
       }
+      const Duration time = SuiteClock::now() - job->seed_began;
+      const Duration usual = entry.record.runs > 0 ? entry.cost() : Duration();
+      if (job->is_starting ||
+          time <= std::max(job->turn, std::max(usual, entry.last_turn) * kGrowthOfTurn) ||
+          (time_left() > Duration::zero() && !is_in_the_way(*job)))
+        continue;
+      entry.last_turn = time;
+      entry.record.unfinished = {seed, "the run did not end within " + real_time_text(time)};
+      end_job(job);
     }
   }
 
-  static void note_unfinished(const Job& job) {
-    job.entry.record.unfinished = {job.seeds.first,
-                                   fmt::format("the run did not end within {}",
-                                               real_time_text(SuiteClock::now() - job.seed_began))};
-  }
-
-  // True if another test is waiting for a worker.
-  bool is_in_the_way(const Entry& entry) const {
-    return std::ranges::any_of(entries_, [&](const Entry& other) {
-      return &other != &entry && other.jobs == 0 && wants_seeds(other) &&
-             other.last_turn <= entry.last_turn;
-    });
+  // True if another test is waiting for a worker, or under --time for this job.
+  bool is_in_the_way(const Job& job) const {
+    const Entry& entry = *job.runs.front().entry;
+    const auto comes_first = [&](const Entry& other) {
+      return &other != &entry && other.last_turn <= entry.last_turn;
+    };
+    return (plan_.search.hunt.time && job.runs.size() > 1 && comes_first(*job.runs[1].entry)) ||
+           std::ranges::any_of(entries_, [&](const Entry& other) {
+             return other.queued == 0 && wants_seeds(other) && comes_first(other);
+           });
   }
 
   void end_job(Jobs::iterator job) {
-    Entry& entry = job->entry;
     charge(*job);
-    if (job->seeds.count > 0) entry.waiting[job->seeds.first] = job->seeds.count;
-    --entry.jobs;
-    entry.expected -= job->expected;
+    for (const Run& run : job->runs) {
+      run.entry->round.waiting.put_back(run.seed);
+      --run.entry->queued;
+    }
     jobs_.erase(job);
   }
 
@@ -296,8 +444,8 @@ class SuiteHunt {
     uint64_t runs = 0;
     for (const Entry& entry : entries_) {
       begun += entry.record.runs > 0 || entry.record.is_skipped ? 1 : 0;
-      failing += entry.record.failure ? 1 : 0;
-      runs += entry.record.runs;
+      failing += entry.record.failures.empty() ? 0 : 1;
+      runs += entry.record.runs + entry.record.runs_below_margin;
     }
     std::string line = fmt::format("[{}/{} tests] {} failing · {}", begun, entries_.size(), failing,
                                    count_text(runs, "seed"));
@@ -305,9 +453,12 @@ class SuiteHunt {
       line += " · ETA " + duration_text(std::chrono::ceil<std::chrono::seconds>(time_left()));
     const auto oldest = std::ranges::min_element(jobs_, {}, &Job::seed_began);
     if (const Duration time = SuiteClock::now() - oldest->seed_began; time > kSlowSeed) {
-      line +=
-          fmt::format(" · {} for {}", cut(plain(oldest->entry.record.test.name), kColumnsOfName),
-                      duration_text(std::chrono::floor<std::chrono::seconds>(time)));
+      line += fmt::format(
+          " · {} for {}",
+          oldest->is_starting
+              ? "starting"
+              : cut(plain(oldest->runs.front().entry->record.test.name), kColumnsOfName),
+          duration_text(std::chrono::floor<std::chrono::seconds>(time)));
     }
     progress_->show(line);
   }
@@ -315,7 +466,10 @@ class SuiteHunt {
   const SuitePlan& plan_;
   const DriverContext& context_;
   std::unique_ptr<ProgressDisplay> progress_;
-  const SuiteClock::time_point begin_ = SuiteClock::now();
+  SuiteClock::time_point begin_ = SuiteClock::now();  // moves on while failures are explained
+  bool has_explained_ = false;
+  uint64_t next_seed_ = 0;           // above those of all shared starts so far
+  std::set<std::string> obstacles_;  // to snapshots, of which the user knows
   std::vector<Entry> entries_;
   Jobs jobs_;
 };
@@ -324,9 +478,7 @@ class SuiteHunt {
 
 void hunt_in_suite(const SuitePlan& plan, const DriverContext& context,
                    std::vector<TestRecord>& records) {
-  SuiteHunt hunt(plan, context, records);
-  hunt.run_seeds();
-  hunt.explain_failures();
+  SuiteHunt(plan, context, records).hunt();
 }
 
 }  // namespace seedbed

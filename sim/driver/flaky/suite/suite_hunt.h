@@ -4,7 +4,6 @@
 #pragma once
 
 #include <filesystem>
-#include <functional>
 #include <vector>
 
 #include "sim/driver/flaky/search.h"
@@ -19,8 +18,7 @@ struct SuitePlan {
   FailureSearchOptions search;   // with the seeds of each test, and the time and the workers of all
   bool has_seed_limit = true;    // the user has named the seeds, so a flaky test gets them all
   std::filesystem::path folder;  // for the reproducers
-  // The scenario that runs one test's command in the working directory.
-  std::function<Scenario(const CommandWords&)> scenario_of;
+  Scenario scenario;             // of `exec`, with the user's settings
 };
 
 // Blocks, and forks. Fills in `records`, and ends early at an interrupt.

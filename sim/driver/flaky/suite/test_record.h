@@ -1,6 +1,7 @@
 // TestRecord: what a suite has found out about one of its tests.
 #pragma once
 
+#include <algorithm>
 #include <chrono>
 #include <cstdint>
 #include <optional>
@@ -28,8 +29,15 @@ struct SeedFinding {
   std::string message;
 };
 
-// The lowest failing seed, shrunk.
-struct ExplainedFailure {
+// The seeds in which a test fails in one way.
+struct TestFailure {
+  std::string identity;  // see failure_name_of()
+  int max_stall_ms = 0;  // that the seeds had; 0: the user's own
+  std::vector<uint64_t> seeds;
+  SeedFinding lowest;
+  // The other fields describe the lowest seed, shrunk.
+  bool is_explained = false;
+  bool is_doubtful = false;  // Seedbed itself may be the cause
   FailureKind kind = FailureKind::kUndecided;
   std::string evidence;
   uint64_t shortest_stall_us = 0;  // 0 if it is unknown
@@ -42,32 +50,37 @@ struct ExplainedFailure {
 struct TestRecord {
   TestStatus status() const {
     if (difference) return TestStatus::kNondeterministic;
-    if (failure) {
-      const bool can_pass =
-          passes > 0 || explained.kind == FailureKind::kRace || !explained.stalls.empty();
+    if (!std::ranges::all_of(failures, &TestFailure::is_doubtful)) {
+      const bool can_pass = passes > 0 || std::ranges::any_of(failures, [](const TestFailure& one) {
+                              return one.kind == FailureKind::kRace || !one.stalls.empty();
+                            });
       return can_pass ? TestStatus::kFlaky : TestStatus::kAlwaysFails;
     }
-    if (gap || !test.listing_error.empty()) return TestStatus::kInconclusive;
-    if (is_skipped) return TestStatus::kSkipped;
+    if (gap || !failures.empty() || !test.listing_error.empty()) return TestStatus::kInconclusive;
+    if (is_skipped && passes == 0) return TestStatus::kSkipped;
     if (runs == 0) return TestStatus::kNotRun;
     return unfinished ? TestStatus::kInconclusive : TestStatus::kPassed;
   }
   // The seed behind status(); nothing if there is none.
-  const std::optional<SeedFinding>& finding() const {
-    return difference ? difference : failure ? failure : gap ? gap : unfinished;
+  std::optional<SeedFinding> finding() const {
+    return difference          ? difference
+           : !failures.empty() ? failures.front().lowest
+           : gap               ? gap
+                               : unfinished;
   }
 
   SuiteTest test;
+  // These count the seeds with the user's own stalls.
   uint64_t runs = 0;  // that have ended
   uint64_t passes = 0;
   std::vector<uint64_t> failing_seeds = {};
-  bool is_skipped = false;
+  uint64_t runs_below_margin = 0;
+  bool is_skipped = test.is_skipped;
+  std::vector<TestFailure> failures = {};
   // Each is the lowest seed of its kind.
-  std::optional<SeedFinding> failure = {};
   std::optional<SeedFinding> difference = {};  // it does not repeat
   std::optional<SeedFinding> gap = {};         // Seedbed could not judge it
   std::optional<SeedFinding> unfinished = {};  // it has used up its turn
-  ExplainedFailure explained = {};             // of `failure`
   std::chrono::nanoseconds time{};             // real time of the workers that ran its seeds
 };
 

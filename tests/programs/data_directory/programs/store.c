@@ -1,6 +1,8 @@
 // A register in /data that records its own operations. At each start it reads the register, and
 // then it writes it a few times. The argument says how a write is made durable, or fails to be.
+#include <linux/aio_abi.h>
 #include <sys/mman.h>
+#include <sys/syscall.h>
 #include <time.h>
 
 #include "common.h"
@@ -44,6 +46,18 @@ static void overwrite(long value) {
     *mapped = value;
     require(msync(mapped, sizeof(value), is("mmap_msync") ? MS_SYNC : MS_ASYNC) == 0);
     munmap(mapped, sizeof(value));
+  } else if (strstr(method, "io_submit") != NULL) {
+    static aio_context_t context;
+    require(context != 0 || syscall(SYS_io_setup, 1, &context) == 0);
+    struct iocb request = {.aio_rw_flags = is("io_submit_dsync") ? RWF_DSYNC : 0,
+                           .aio_lio_opcode = IOCB_CMD_PWRITE,
+                           .aio_fildes = file,
+                           .aio_buf = (unsigned long)&value,
+                           .aio_nbytes = sizeof(value)};
+    struct iocb* requests[] = {&request};
+    struct io_event event;
+    require(syscall(SYS_io_submit, context, 1L, requests) == 1);
+    require(syscall(SYS_io_getevents, context, 1L, 1L, &event, NULL) == 1 && event.res > 0);
   } else {
     require(write(file, &value, sizeof(value)) == sizeof(value));
   }

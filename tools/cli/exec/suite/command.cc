@@ -11,9 +11,11 @@
 #include <utility>
 
 #include "sim/core/check.h"
+#include "sim/core/strings.h"
 #include "sim/driver/cycle.h"
 #include "sim/driver/files/write_back.h"
 #include "sim/driver/flaky/suite/suite_hunt.h"
+#include "sim/report/text.h"
 #include "tools/cli/common/interrupt.h"
 #include "tools/cli/exec/scenario.h"
 #include "tools/cli/exec/suite/report.h"
@@ -57,7 +59,7 @@ class SuiteFolder {
   std::set<std::filesystem::path> kept_;
 };
 
-void check_suite_arguments(const ExecArguments& arguments, const Context& context) {
+void check_suite_arguments(const ExecArguments& arguments) {
   std::string_view option = arguments.hunt.coverage.first_given();
   if (arguments.input) option = "--stdin";
   if (!arguments.write_back.empty()) option = "--write-back";
@@ -65,7 +67,6 @@ void check_suite_arguments(const ExecArguments& arguments, const Context& contex
   if (!option.empty())
     throw ConfigError(fmt::format("{} is for one test, and does not go with --suite", option));
   check_report_files(arguments.hunt.reports);
-  exec_scenario(arguments, context);  // a mistake in a setting shows before the build
 }
 
 // Shards divide the tests, so each has all the seeds.
@@ -76,6 +77,17 @@ Hunt seeds_and_shard_of(const HuntArguments& arguments) {
   const bool is_given = arguments.seeds || arguments.time;
   choose_seeds({.seeds = is_given ? arguments.seeds : "20", .time = arguments.time}, hunt);
   return hunt;
+}
+
+// An error is one line, so the output that the build or the runner adds to it comes first.
+std::vector<SuiteTest> list_tests(const TestRunner& runner, const SuiteRequest& request) {
+  try {
+    return runner.list(request);
+  } catch (const ConfigError& error) {
+    const std::vector<std::string> lines = split_words(error.what(), "\n");
+    for (size_t i = 1; i < lines.size(); ++i) fmt::print(stderr, "{}\n", plain(lines[i]));
+    throw ConfigError(std::string(without_blanks(lines.at(0), ":")));
+  }
 }
 
 // Each shard sorts the same list, whatever order a runner has given.
@@ -94,31 +106,29 @@ std::vector<TestRecord> records_of_shard(std::vector<SuiteTest> tests, const Hun
 
 int run_suite(const ExecArguments& arguments, const Context& context) {
   dup2(::open("/dev/null", O_RDONLY), STDIN_FILENO);  // no test gets any input
-  check_suite_arguments(arguments, context);
+  check_suite_arguments(arguments);
   const Hunt hunt = seeds_and_shard_of(arguments.hunt);
   const FailureSearchOptions search = search_options_of(arguments, hunt.options);
   SuiteRequest request = suite_request_of(arguments.command);
+  request.scenario = exec_scenario(arguments, context);
+  const DriverContext driver = context.driver(arguments.quiet);
+  request.warn = driver.warn;
   const TestRunner runner =
       test_runner_for(request, arguments.suite == "true" ? "" : arguments.suite);
   SuiteFolder folder(arguments.record);
   request.folder = folder.path();
-  std::vector<SuiteTest> tests = runner.list(request);
+  std::vector<SuiteTest> tests = list_tests(runner, request);
   if (tests.empty()) throw ConfigError("--suite: the command selects no test");
   std::vector<TestRecord> records =
       records_of_shard(std::move(tests), hunt.shard.value_or(HuntShard()));
   const InterruptGuard guard;
-  const auto scenario_of = [&](const CommandWords& command) {
-    ExecArguments of_test = arguments;
-    of_test.command = command;
-    return exec_scenario(of_test, context);
-  };
   hunt_in_suite({.runner = runner,
                  .command = arguments.command,
                  .search = search,
                  .has_seed_limit = arguments.hunt.seeds.has_value(),
                  .folder = folder.path(),
-                 .scenario_of = scenario_of},
-                context.driver(arguments.quiet), records);
+                 .scenario = request.scenario},
+                driver, records);
   for (const TestRecord& record : records) {
     if (record.finding()) folder.keep_files_of(record.test);
   }

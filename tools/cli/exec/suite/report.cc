@@ -50,7 +50,14 @@ double failure_rate(const TestRecord& record) {
          static_cast<double>(std::max<uint64_t>(record.runs, 1));
 }
 
-std::string kind_in_words(const ExplainedFailure& failure) {
+// The failure that the report begins with. For a test without one, it has at most a seed.
+TestFailure first_failure(const TestRecord& record) {
+  TestFailure first = record.failures.empty() ? TestFailure() : record.failures.front();
+  first.lowest = record.finding().value_or(SeedFinding());
+  return first;
+}
+
+std::string kind_in_words(const TestFailure& failure) {
   switch (failure.kind) {
     case FailureKind::kRace: return "race";
     case FailureKind::kNoStall: return "needs no stall";
@@ -66,8 +73,13 @@ std::string result_in_words(const TestRecord& record) {
   const std::string rate =
       fmt::format("{} of {} failed", record.failing_seeds.size(), count_text(record.runs, "seed"));
   if (record.status() == TestStatus::kFlaky) {
+    std::vector<std::string> kinds;
+    for (const TestFailure& failure : record.failures) {
+      if (std::ranges::count(kinds, kind_in_words(failure)) == 0)
+        kinds.push_back(kind_in_words(failure));
+    }
     const double percent = 100 * failure_rate(record);
-    return fmt::format("{}, {} ({:.{}f} %)", kind_in_words(record.explained), rate, percent,
+    return fmt::format("{}, {} ({:.{}f} %)", join_with(kinds, " and "), rate, percent,
                        percent < 10 ? 1 : 0);
   }
   if (!record.failing_seeds.empty()) return rate;
@@ -96,9 +108,16 @@ Json or_null(bool is_known, Json value) { return is_known ? std::move(value) : J
 SuiteReport::SuiteReport(std::vector<TestRecord> records, const ExecArguments& arguments,
                          const Context& context)
     : records_(std::move(records)), arguments_(arguments), context_(context) {
-  for (TestRecord& record : records_) std::ranges::sort(record.failing_seeds);
+  for (TestRecord& record : records_) {
+    std::ranges::sort(record.failing_seeds);
+    for (TestFailure& failure : record.failures) std::ranges::sort(failure.seeds);
+    std::ranges::stable_sort(record.failures, {}, [](const TestFailure& failure) {
+      return std::tuple(!failure.is_explained, failure.is_doubtful, failure.kind,
+                        failure.lowest.seed);
+    });
+  }
   const auto rank = [](const TestRecord& record) {
-    return std::tuple(record.status(), record.explained.kind, -failure_rate(record));
+    return std::tuple(record.status(), first_failure(record).kind, -failure_rate(record));
   };
   std::stable_sort(records_.begin(), records_.end(),
                    [&](const TestRecord& a, const TestRecord& b) { return rank(a) < rank(b); });
@@ -121,7 +140,7 @@ std::string SuiteReport::summary() const {
   uint64_t fewest = UINT64_MAX;
   for (const TestRecord& record : records_) {
     ++counts[record.status()];
-    runs += record.runs;
+    runs += record.runs + record.runs_below_margin;
     if (record.status() == TestStatus::kPassed) fewest = std::min(fewest, record.runs);
   }
   std::vector<std::string> parts;
@@ -133,37 +152,52 @@ std::string SuiteReport::summary() const {
                      parts.empty() ? "" : ": ", join_with(parts, ", "));
 }
 
-std::string SuiteReport::repeat_seed(const TestRecord& record) const {
-  if (!record.finding()) return "";
-  return exec_command_line(
-      fmt::format("--seed {}{}", record.finding()->seed, scenario_options_text(arguments_)),
-      record.test.command, record.test.directory, context_);
+std::string SuiteReport::repeat_seed(const SuiteTest& test, const TestFailure& failure) const {
+  std::string options =
+      fmt::format("--seed {}{}", failure.lowest.seed, scenario_options_text(arguments_));
+  for (const std::string& setting : settings_of(test, failure.max_stall_ms))
+    options += " --set " + shell_word(setting);
+  return exec_command_line(options, test.command, test.directory, context_);
 }
 
-std::string SuiteReport::repeat_shrunk(const TestRecord& record) const {
-  if (record.explained.reproducer.empty()) return "";
+std::string SuiteReport::repeat_shrunk(const TestFailure& failure) const {
+  if (failure.reproducer.empty()) return "";
   return fmt::format("{} exec --replay {}", shell_word(context_.command()),
-                     shell_word(record.explained.reproducer));
+                     shell_word(failure.reproducer));
 }
 
-std::string SuiteReport::details(const TestRecord& record) const {
+std::string SuiteReport::details(const TestRecord& record, const TestFailure& failure) const {
   constexpr size_t kMaxStallsShown = 3;
-  const std::string cause = message_of_test(record);
-  if (!record.finding()) return cause.empty() ? "" : std::string(without_blanks(cause)) + "\n";
-  std::string text = fmt::format("seed {}: {}\n", record.finding()->seed, cause);
-  const std::vector<std::string>& stalls = record.explained.stalls;
+  std::string text = fmt::format("seed {}{}: {}\n", failure.lowest.seed,
+                                 stall_limit_text(failure.max_stall_ms), failure.lowest.message);
+  const std::vector<std::string>& stalls = failure.stalls;
   const size_t hidden = stalls.size() - std::min(stalls.size(), kMaxStallsShown);
   if (hidden > 0) text += fmt::format("({}: see --json)\n", count_text(hidden, "earlier stall"));
   for (size_t i = hidden; i < stalls.size(); ++i) text += stalls[i] + "\n";
-  if (record.explained.kind == FailureKind::kUndecided && !record.explained.evidence.empty())
-    text += record.explained.evidence + "\n";
+  if (failure.kind == FailureKind::kUndecided && !failure.evidence.empty())
+    text += failure.evidence + "\n";
   if (record.status() == TestStatus::kAlwaysFails) {
-    text += end_of_output(record.explained.output);
+    text += end_of_output(failure.output);
   } else {
-    for (const std::string& note : record.explained.notes) text += note + "\n";
+    for (const std::string& note : failure.notes) text += note + "\n";
   }
-  const std::string shrunk = repeat_shrunk(record);
-  return text + fmt::format("repeat: {}\n", shrunk.empty() ? repeat_seed(record) : shrunk);
+  const std::string shrunk = repeat_shrunk(failure);
+  return text +
+         fmt::format("repeat: {}\n", shrunk.empty() ? repeat_seed(record.test, failure) : shrunk);
+}
+
+std::string SuiteReport::details(const TestRecord& record) const {
+  const std::string cause = message_of_test(record);
+  if (!record.finding()) return cause.empty() ? "" : std::string(without_blanks(cause)) + "\n";
+  if (record.difference || record.failures.size() < 2)
+    return details(record, first_failure(record));
+  std::string text;
+  for (const TestFailure& failure : record.failures) {
+    text += fmt::format("{}, in {}: {}\n{}", kind_in_words(failure),
+                        count_text(failure.seeds.size(), "seed"), plain(failure.identity),
+                        indented(details(record, failure)));
+  }
+  return text;
 }
 
 std::string SuiteReport::text() const {
@@ -191,30 +225,40 @@ std::string SuiteReport::text() const {
   return fmt::format("{}{}{}.\n", text, text.empty() ? "" : "\n", summary());
 }
 
+Json SuiteReport::failure_json(const TestRecord& record, const TestFailure& failure) const {
+  return {{"identity", failure.identity},
+          {"failing_seeds", failure.seeds},
+          {"max_stall_ms", or_null(failure.max_stall_ms > 0, failure.max_stall_ms)},
+          {"seed", or_null(record.finding().has_value(), failure.lowest.seed)},
+          {"message", failure.lowest.message},
+          {"kind", or_null(record.status() == TestStatus::kFlaky, to_string(failure.kind))},
+          {"evidence", failure.evidence},
+          {"shortest_stall_us", or_null(failure.shortest_stall_us > 0, failure.shortest_stall_us)},
+          {"stalls", failure.stalls},
+          {"notes", failure.notes},
+          {"output", failure.output},
+          {"reproducer", failure.reproducer},
+          {"repeat_seed", record.finding() ? repeat_seed(record.test, failure) : ""},
+          {"repeat_shrunk", repeat_shrunk(failure)}};
+}
+
 std::string SuiteReport::json() const {
   Json tests = Json::array();
   for (const TestRecord& record : records_) {
-    const ExplainedFailure& explained = record.explained;
-    tests.push_back(
-        {{"group", record.test.group},
-         {"name", record.test.name},
-         {"status", words_of_status(record.status()).name},
-         {"runs", record.runs},
-         {"failing_seeds", record.failing_seeds},
-         {"rate", failure_rate(record)},
-         {"seed", record.finding() ? Json(record.finding()->seed) : Json()},
-         {"message", message_of_test(record)},
-         {"kind", or_null(record.status() == TestStatus::kFlaky, to_string(explained.kind))},
-         {"evidence", explained.evidence},
-         {"shortest_stall_us",
-          or_null(explained.shortest_stall_us > 0, explained.shortest_stall_us)},
-         {"stalls", explained.stalls},
-         {"notes", explained.notes},
-         {"output", explained.output},
-         {"reproducer", explained.reproducer},
-         {"repeat_seed", repeat_seed(record)},
-         {"repeat_shrunk", repeat_shrunk(record)},
-         {"worker_ms", record.time / std::chrono::milliseconds(1)}});
+    Json test{{"group", record.test.group},
+              {"name", record.test.name},
+              {"status", words_of_status(record.status()).name},
+              {"runs", record.runs},
+              {"runs_below_margin", record.runs_below_margin},
+              {"rate", failure_rate(record)},
+              {"worker_ms", record.time / std::chrono::milliseconds(1)}};
+    test.update(failure_json(record, first_failure(record)));
+    test["failing_seeds"] = record.failing_seeds;
+    test["message"] = message_of_test(record);
+    test["failures"] = Json::array();
+    for (const TestFailure& failure : record.failures)
+      test["failures"].push_back(failure_json(record, failure));
+    tests.push_back(std::move(test));
   }
   return dump(
       {{"outcome", name_of_exec_outcome(exit_code())}, {"message", summary()}, {"tests", tests}});
@@ -229,9 +273,9 @@ std::string SuiteReport::junit() const {
     groups[record.test.group].push_back(
         {.name = record.test.name,
          .tag = words.junit_tag,
-         .type = is_flaky ? to_string(record.explained.kind) : words.name,
+         .type = is_flaky ? to_string(first_failure(record).kind) : words.name,
          .message = result.empty() ? words.counted : result,
-         .text = details(record) + record.explained.output,
+         .text = details(record) + first_failure(record).output,
          .time = std::chrono::duration_cast<std::chrono::milliseconds>(record.time)});
   }
   std::vector<JUnitSuite> suites;

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "sim/driver/flaky/suite/test_record.h"
+#include "tools/cli/common/json.h"
 #include "tools/cli/exec/arguments.h"
 
 namespace seedbed {
@@ -22,8 +23,10 @@ class SuiteReport {
 
  private:
   std::string summary() const;
-  std::string repeat_seed(const TestRecord& record) const;
-  std::string repeat_shrunk(const TestRecord& record) const;
+  std::string repeat_seed(const SuiteTest& test, const TestFailure& failure) const;
+  std::string repeat_shrunk(const TestFailure& failure) const;
+  Json failure_json(const TestRecord& record, const TestFailure& failure) const;
+  std::string details(const TestRecord& record, const TestFailure& failure) const;
   std::string details(const TestRecord& record) const;
 
   std::vector<TestRecord> records_;
