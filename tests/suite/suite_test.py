@@ -281,12 +281,12 @@ class Ci(Case):
                          ["cache", "outbox", "raft", "saga"])
         self.assertIn("only --full sanitizes: dynamo\n", self.output)
 
-    def test_snapshots_are_sanitized_once_their_code_has_changed(self):
+    def test_the_full_suite_sanitizes_snapshots(self):
+        self.run_suite("--full", "snapshots")
         self.answer("servers", "exit 1")
-        self.run_suite("--ci", "snapshots")
         self.append("sim/guest/snapshot/snapshot.cc", "\n")
         self.commit()
-        self.run_suite("--ci", "snapshots", status=1)
+        self.run_suite("--full", "snapshots", status=1)
 
 
 class Pages(unittest.TestCase):

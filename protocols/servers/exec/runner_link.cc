@@ -60,8 +60,10 @@ std::string RunnerLink::outcome() const {
   if (has_plugin(options_.runner())) return text_in_report(gate_.report(), "/outcome");
   bool has_run = !has_printed_skip_;
   if (options_.runner() == "go") has_run = has_printed_pass_;
-  if (options_.runner() == "gtest" && !gate_.report().empty())
-    has_run = text_in_report(gate_.report(), "/testsuites/0/testsuite/0/result") == "COMPLETED";
+  const std::string status = text_in_report(gate_.report(), "/testsuites/0/testsuite/0/status");
+  if (!status.empty())
+    has_run = status == "RUN" &&
+              text_in_report(gate_.report(), "/testsuites/0/testsuite/0/result") != "SKIPPED";
   return has_run ? "passed" : "skipped";
 }
 

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cstring>
 #include <set>
 #include <utility>
@@ -68,8 +69,7 @@ void fill_table(Binary& binary, CodeTable& table) {
   }
 }
 
-std::vector<uint32_t> concurrency_starts_in(Binary& binary, const std::vector<CodeSite>& sites,
-                                            uint32_t& main_site) {
+std::vector<uint32_t> concurrency_starts_in(Binary& binary, const std::vector<CodeSite>& sites) {
   constexpr uint8_t kDirectCall = 0xe8;
   constexpr uint64_t kCallBytes = 5;
   std::optional<uint64_t> main_offset;
@@ -91,7 +91,6 @@ std::vector<uint32_t> concurrency_starts_in(Binary& binary, const std::vector<Co
     }
     const bool is_main = site.offset == main_offset;
     if (spawns || is_main) starts.push_back(i);
-    if (is_main) main_site = i;
     has_main |= is_main;
     ++i;
   }
@@ -99,14 +98,35 @@ std::vector<uint32_t> concurrency_starts_in(Binary& binary, const std::vector<Co
   return starts;
 }
 
-std::vector<AddressRange> go_test_runner_in(Binary& binary) {
-  std::vector<AddressRange> ranges;
+// `go help testfunc` prescribes these names.
+bool is_go_test_function(std::string_view name) {
+  name.remove_prefix(name.rfind('.') + 1);
+  return name != "TestMain" && (name.starts_with("Test") || name.starts_with("Example") ||
+                                name.starts_with("Fuzz") || name.starts_with("Benchmark"));
+}
+
+void add_go_tests_to(CodeTable& table, Binary& binary) {
+  const auto site_from = [&](uint64_t offset) {
+    return static_cast<uint32_t>(
+        std::ranges::lower_bound(table.sites, offset, {}, &CodeSite::offset) - table.sites.begin());
+  };
+  std::set<uint32_t> starts(table.concurrency_starts.begin(), table.concurrency_starts.end());
   for (const GoFunction& function : binary.go().functions()) {
-    if (!binary.go().name_of(function).starts_with("testing.")) continue;
-    if (const std::optional<uint64_t> offset = binary.file.offset_of_code(function))
-      ranges.push_back({*offset, *offset + function.size()});
+    const std::string_view name = binary.go().name_of(function);
+    const bool is_runner = name.starts_with("testing.") || name == "main.main";
+    if (!is_runner && !is_go_test_function(name)) continue;
+    const std::optional<uint64_t> offset = binary.file.offset_of_code(function);
+    if (!offset) continue;
+    const uint32_t first = site_from(*offset);
+    const uint32_t end = site_from(*offset + function.size());
+    if (is_runner) {
+      table.test_runner.push_back({*offset, *offset + function.size()});
+      starts.erase(starts.lower_bound(first), starts.lower_bound(end));
+    } else if (end > first + 1) {  // otherwise it calls nothing, and has no two steps to part
+      starts.insert(first);
+    }
   }
-  return ranges;
+  table.test_starts.assign(starts.begin(), starts.end());
 }
 
 CodeTable load_or_make_table(Binary& binary) {
@@ -121,14 +141,19 @@ CodeTable load_or_make_table(Binary& binary) {
     fill_table(binary, table);
     store_table(table);
   }
-  if (!table.is_go) return table;
-  table.concurrency_starts = concurrency_starts_in(binary, table.sites, table.main_site);
-  table.test_runner = go_test_runner_in(binary);
+  if (table.is_go) table.concurrency_starts = concurrency_starts_in(binary, table.sites);
+  if (table.is_go) add_go_tests_to(table, binary);
   return table;
 }
 
 }  // namespace
 }  // namespace code
+
+bool CodeTable::is_in_test_runner(const CodeSite& site) const {
+  const auto function =
+      std::ranges::upper_bound(test_runner, site.offset, {}, &code::AddressRange::end);
+  return function != test_runner.end() && function->contains(site.offset);
+}
 
 std::shared_ptr<const CodeTable> code_table_of(const std::string& path) {
   std::shared_ptr<const CodeTable> table;

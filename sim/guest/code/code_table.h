@@ -28,6 +28,8 @@ struct CodeSite {
 };
 
 struct CodeTable {
+  bool is_in_test_runner(const CodeSite& site) const;
+
   std::string hash;  // of the file's content, in hexadecimal
   bool is_go = false;
   // By offset. The C library, the loader, sanitizers and the runtimes of Go, Java and .NET have
@@ -36,9 +38,10 @@ struct CodeTable {
   // Of a Go program: the indices of the sites at its `go` statements and at the entry of main.main,
   // in order. Until it reaches one, its own code has a single goroutine. Empty for any other file.
   std::vector<uint32_t> concurrency_starts;
-  uint32_t main_site = 0;  // the one among them that is in main.main
-  // Of a test binary of Go: the offsets of the functions of the package `testing`, in order.
+  // Of a test binary of Go, in order: the offsets of the functions of the package `testing`; and the
+  // indices of the sites at other `go` statements, and at the entries of the tests.
   std::vector<code::AddressRange> test_runner;
+  std::vector<uint32_t> test_starts;
   // Why the file's code has no sites; otherwise empty.
   std::string obstacle;
 };

@@ -91,7 +91,7 @@ class PageEditor {
 
 // The indices of the sites that have breakpoints for stalls, in order.
 std::vector<uint32_t> sites_for_stalls(const Breakpoints::Module& module) {
-  if (module.awaits_concurrency) return module.table->concurrency_starts;
+  if (module.awaited != nullptr) return *module.awaited;
   std::vector<uint32_t> indices;
   indices.reserve(module.stall_sites.size());
   for (const Breakpoints::StallSite& site : module.stall_sites) indices.push_back(site.index);
@@ -140,11 +140,11 @@ bool Breakpoints::scan(const Tracee& tracee, const std::function<void(Module&)>&
     if (is_known || mapping.path.empty() || mapping.may_change) continue;
     Module& module = modules_.emplace_back(Module{.mapping = mapping});
     select(module);
-    if (module.stall_sites.empty() && module.reached.empty() && !module.awaits_concurrency) {
+    if (module.stall_sites.empty() && module.reached.empty() && module.awaited == nullptr) {
       module.table = nullptr;
       continue;
     }
-    CHECK(module.table != nullptr && (module.stall_sites.empty() || !module.awaits_concurrency));
+    CHECK(module.table != nullptr && (module.stall_sites.empty() || module.awaited == nullptr));
     succeeds &= set_breakpoints(tracee, module);
   }
   return succeeds;
@@ -159,7 +159,7 @@ void Breakpoints::remove(const Tracee& tracee, Address begin, uint64_t size, Rea
     if (std::exchange(module.mapping.may_change, true)) continue;
     clear_breakpoints(tracee, module);
     module.stall_sites.clear();
-    module.awaits_concurrency = false;
+    module.awaited = nullptr;
     instructions_.clear();
   }
   if (reason == Reason::kReplaced) needs_scan |= std::erase_if(modules_, is_affected) > 0;

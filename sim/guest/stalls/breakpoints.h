@@ -46,8 +46,8 @@ class Breakpoints {
     std::shared_ptr<const CodeTable> table;  // null: it has no breakpoints
     std::vector<StallSite> stall_sites;      // by index
     std::span<bool> reached;                 // see BlockWatcher; may be empty
-    // It has no stall sites yet, but breakpoints at the table's `concurrency_starts`.
-    bool awaits_concurrency = false;
+    // Unless null, it has no stall sites yet, but breakpoints at these starts of its table.
+    const std::vector<uint32_t>* awaited = nullptr;
   };
 
   struct Hit {
@@ -88,9 +88,9 @@ class Breakpoints {
   bool is_shared = false;        // with another thread or, in part, another process
   bool generates_code = false;
   std::shared_ptr<const HotSpotLayout> jvm;  // null unless JavaStalls has recognised one
-  Address java_loader = 0;         // of the program's class that has last started a thread
-  std::optional<bool> is_go_test;  // known once its threads may stall
-  bool awaits_go_test = false;  // it has yet to reach a `go` statement, with which each test begins
+  Address java_loader = 0;          // of the program's class that has last started a thread
+  std::optional<bool> is_go_test;   // known once its threads may stall
+  bool awaits_go_test = false;      // it has yet to reach one of the `test_starts`
   bool may_be_initializing = true;  // it cannot have passed a start of concurrency unseen
 
  private:

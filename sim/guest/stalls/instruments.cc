@@ -28,9 +28,6 @@ constexpr int64_t kMaxCredit = 4000;
 constexpr uint64_t kCallsPerCredit = 3;
 constexpr uint16_t kVisitsBeforeFirstRest = 256;
 constexpr uint16_t kVisitsBetweenRests = 8;
-// When a test's threads have ended, its runner goes on alone. So many hits cost as much as taking
-// all breakpoints out, and setting them again for another thread.
-constexpr int kMaxLoneHitsOfTest = 300;
 constexpr uint64_t kMaxStallSitesOfFile = 1 << 15;
 
 // The limit falls with the square of the remaining credit, so the hottest sites rest first.
@@ -39,12 +36,6 @@ int64_t visits_before_rest(const Breakpoints::StallSite& site, int64_t credit) {
   if (site.rests > 0) return kVisitsBetweenRests;
   const int64_t visits = credit * credit * 2 * kVisitsBeforeFirstRest / (kMaxCredit * kMaxCredit);
   return std::min<int64_t>(visits, kVisitsBeforeFirstRest);
-}
-
-bool is_in_test_runner(const CodeTable& table, const CodeSite& site) {
-  const auto function =
-      std::ranges::upper_bound(table.test_runner, site.offset, {}, &code::AddressRange::end);
-  return function != table.test_runner.end() && function->contains(site.offset);
 }
 
 bool runs_go_test(const Thread& thread) {
@@ -89,12 +80,13 @@ void Instruments::select_sites(Breakpoints::Module& module, Breakpoints& breakpo
         fmt::format("no thread stalls in {}: it is the code of {}", module.name, runtime->name));
   if (const auto unseen = unseen_in_scripts(kernel_, module.mapping.path)) report_once(*unseen);
   // The initialization of Go's packages would use up the credit, and has nothing to race with.
-  module.awaits_concurrency = breakpoints.may_be_initializing &&
-                              kernel_.options.rules.stalls_await_concurrency &&
-                              !module.table->concurrency_starts.empty();
   const bool is_go_test = breakpoints.is_go_test.value_or(false);
-  breakpoints.awaits_go_test |= is_go_test && module.awaits_concurrency;
-  if (module.awaits_concurrency) return;
+  if (breakpoints.may_be_initializing && kernel_.options.rules.stalls_await_concurrency &&
+      !module.table->concurrency_starts.empty()) {
+    module.awaited = is_go_test ? &module.table->test_starts : &module.table->concurrency_starts;
+    breakpoints.awaits_go_test = is_go_test;
+    return;
+  }
   const StallPlan& plan = stalls_.plan();
   const int kinds = ((plan.kinds & StallPlan::kSync) != 0 ? CodeSite::kSync : 0) |
                     ((plan.kinds & StallPlan::kMemory) != 0 ? CodeSite::kMemory : 0);
@@ -112,7 +104,7 @@ void Instruments::select_sites(Breakpoints::Module& module, Breakpoints& breakpo
   }
   if (!is_go_test) return;
   std::erase_if(module.stall_sites, [&](const Breakpoints::StallSite& site) {
-    return is_in_test_runner(*module.table, sites[site.index]);
+    return module.table->is_in_test_runner(sites[site.index]);
   });
 }
 
@@ -154,9 +146,7 @@ void Instruments::lift_for_good(const Thread& thread, const Breakpoints::Hit& hi
   const Breakpoints::Module& module = *hit.module;
   const auto index = static_cast<uint32_t>(hit.code - module.table->sites.data());
   Breakpoints& breakpoints = *thread.process.breakpoints;
-  if (!module.awaits_concurrency ||
-      (breakpoints.awaits_go_test && index == module.table->main_site) ||
-      !std::ranges::binary_search(module.table->concurrency_starts, index))
+  if (module.awaited == nullptr || !std::ranges::binary_search(*module.awaited, index))
     return Breakpoints::lift(thread.tracee, hit);
   // The next scan sees the module as new, and sets its stall sites.
   breakpoints.remove(thread.tracee, hit.address, 1, Breakpoints::Reason::kReplaced);
@@ -264,14 +254,6 @@ std::optional<Stop> Instruments::at_breakpoint(Thread& thread, const Breakpoints
   Breakpoints::StallSite& site = *hit.site;
   CHECK(site.visits < (site.rests > 0 ? kVisitsBetweenRests : kVisitsBeforeFirstRest));
   const bool applies = stalls_.applies(kStallsInCode);
-  lone_hits_ = applies || kernel_.test_gate == nullptr ? 0 : lone_hits_ + 1;
-  if (lone_hits_ > kMaxLoneHitsOfTest) {
-    lone_hits_ = 0;
-    thread.process.breakpoints->remove(thread.tracee, 0, UINT64_MAX,
-                                       Breakpoints::Reason::kReplaced);
-    thread.process.breakpoints->has_stall_sites = false;
-    return std::nullopt;
-  }
   const bool has_stalled_here = std::exchange(thread.stalled_at, 0) == hit.address;
   if (applies && !has_stalled_here) {
     std::string place = fmt::format("at {}+{:#x}", hit.module->name, hit.code->offset);

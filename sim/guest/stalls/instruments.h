@@ -60,8 +60,7 @@ class Instruments {
   Stalls stalls_;
   JavaStalls java_{kernel_, stalls_};
   BlockWatcher* watcher_;
-  int64_t credit_;     // the hits that the node can afford; it earns more with its calls
-  int lone_hits_ = 0;  // in a row, at which no thread could stall
+  int64_t credit_;  // the hits that the node can afford; it earns more with its calls
   std::set<std::string> reported_;
 };
 

@@ -96,19 +96,6 @@ std::string place_of_stall(const Kernel& kernel, const Thread& thread) {
   return text;
 }
 
-// True if Go's package `testing` has called the library in which `thread` is, for its own records.
-bool works_for_go_test_runner(const Thread& thread) {
-  constexpr std::string_view kLibraries[] = {"context.", "fmt.", "regexp.", "sync.", "time."};
-  std::string callee;
-  for (const Frame& frame : call_stack_of(thread.tracee, kFramesSearchedForStall)) {
-    std::string function = source_place_of(frame).outer_function;
-    if (function.starts_with("testing."))
-      return std::ranges::any_of(kLibraries, [&](auto name) { return callee.starts_with(name); });
-    callee = std::move(function);
-  }
-  return false;
-}
-
 std::string who_ran(const std::map<int, std::string>& threads) {
   if (threads.empty()) return "no other thread";
   std::vector<std::string> names;
@@ -159,11 +146,7 @@ Stalls::Choice Stalls::choose(const Point& point) {
                           << halvings;
   const Ratio odds(halvings < kMaxHalvings ? std::min<uint64_t>(point.weight, one_in) : 0,
                    std::min<uint64_t>(one_in, 1 << 30));
-  Duration chosen = kernel_.port->choose_stall(name, visit, odds, plan_.longest);
-  if (const Thread* const thread = kernel_.current;
-      chosen > Duration::zero() && thread != nullptr &&
-      thread->process.breakpoints->is_go_test == true && works_for_go_test_runner(*thread))
-    chosen = {};
+  const Duration chosen = kernel_.port->choose_stall(name, visit, odds, plan_.longest);
   return {StallExperiment::length_at(kernel_, name, visit, chosen),
           scramble(mix(mix(plan_.seed, key), visit))};
 }

@@ -2,5 +2,6 @@
 if(NOT SEEDBED_SLOW_TESTS)
   return()
 endif()
-seedbed_test(hunts DEPENDS seedbed::explore test_shell LABELS slow)
+seedbed_test(hunts DEPENDS seedbed::explore test_shell LABELS slow
+  FULL Shards.TwoHundredKills* ClientsOnly.AGuidedHuntShowsFigure8*)
 add_dependencies(hunts_test cli_program seedbed_with_raft)

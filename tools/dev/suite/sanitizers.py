@@ -12,15 +12,13 @@ from suite import builds
 from suite.checks import comparisons, run_checks, runner_of
 from suite.ctest import run_tests, tests_in
 from suite.results import Results
-from suite.systems import changed_files, changed_systems, protocols_of, scenario_names, scenarios_of
+from suite.systems import changed_systems, protocols_of, scenario_names, scenarios_of
 from suite.tree import ROOT
 
 BOTH_SANITIZERS = "clang-asan"
 # Snapshots of programs are off under AddressSanitizer.
 UNDEFINED_BEHAVIOR_ALONE = "clang-ubsan"
 SNAPSHOT_TESTS = "servers:Snapshots."
-SNAPSHOT_SOURCES = ("sim/guest/snapshot/", "sim/programs/node/snapshots.", "sim/run/branch/",
-                    "tests/programs/servers/snapshot_test.cc")
 # The code that reads what other programs wrote, and a short list of commands.
 SANITIZED_TESTS = ("compose", "fuzz", "guest", "history", "images", "smoke", "traffic")
 CHANGED_SYSTEMS_IN_CI = 3  # each takes over a core-minute, and a shared part changes most systems
@@ -97,16 +95,8 @@ def run_under_both_sanitizers(is_full: bool, results: Results) -> bool:
     return True
 
 
-def snapshots_have_changed() -> bool:
-    files = changed_files()
-    return files is None or any(file.startswith(SNAPSHOT_SOURCES) for file in files)
-
-
-def run_snapshots_under_one_sanitizer(is_full: bool, results: Results) -> bool:
+def run_snapshots_under_one_sanitizer(results: Results) -> bool:
     preset = UNDEFINED_BEHAVIOR_ALONE
-    if not (is_full or snapshots_have_changed()):
-        results.say("note", "the code of snapshots is unchanged, so only --full sanitizes it")
-        return False
     if not builds.has_clang(preset, results):
         return False
     if builds.build_without_warnings(preset, ["planted_mistake", "servers_test"], results):

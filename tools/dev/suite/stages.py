@@ -106,10 +106,10 @@ def stages_of(mode: str) -> list[Stage]:
             Stage("checks", partial(check_code, is_full)),
             Stage("aarch64", partial(platforms.check_syntax_for_aarch64, is_full)),
             Stage("sanitizers", partial(sanitizers.run_under_both_sanitizers, is_full)),
-            Stage("snapshots", partial(sanitizers.run_snapshots_under_one_sanitizer, is_full)),
         ]
     if is_full:
-        stages += [Stage("worlds", run_in_other_worlds),
+        stages += [Stage("snapshots", sanitizers.run_snapshots_under_one_sanitizer),
+                   Stage("worlds", run_in_other_worlds),
                    Stage("engine", compare_with_engine),
                    Stage("clang", platforms.compare_with_clang),
                    Stage("newest", platforms.compare_with_newest_toolchain)]

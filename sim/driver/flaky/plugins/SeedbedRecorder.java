@@ -18,6 +18,7 @@ import javax.tools.ToolProvider;
  *
  * <p>Arguments: the folder of the call, a folder for files that the command needs, and Surefire's
  * command. That ends with a folder, the name of a dump, and two files of properties in the folder.
+ * Before Surefire 2.20, it ends with the whole paths of those two files.
  */
 public final class SeedbedRecorder {
   private SeedbedRecorder() {}
@@ -26,12 +27,13 @@ public final class SeedbedRecorder {
     Path call = Paths.get(arguments[0]);
     Path kept = Paths.get(arguments[1]);
     List<String> command = Arrays.asList(arguments).subList(2, arguments.length);
-    int tail = command.size() - 4;
+    // The tail follows the jar or the class of Surefire's booter.
+    int tail = command.size() - (new File(command.get(command.size() - 1)).isAbsolute() ? 2 : 4);
     Path folder = Paths.get(command.get(tail));
-    Path settingsFile = folder.resolve(command.get(tail + 2));
+    Path settingsFile = folder.resolve(command.get(command.size() - 2));
     Properties settings = SeedbedSuite.load(settingsFile);
     Files.copy(settingsFile, kept.resolve("surefire.properties"));
-    Files.copy(folder.resolve(command.get(tail + 3)), kept.resolve("system.properties"));
+    Files.copy(folder.resolve(command.get(command.size() - 1)), kept.resolve("system.properties"));
 
     List<String> classPath = SeedbedSuite.numbered(settings, "classPathUrl.");
     classPath.addAll(SeedbedSuite.numbered(settings, "surefireClassPathUrl."));

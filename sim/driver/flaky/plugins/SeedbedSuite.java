@@ -84,6 +84,9 @@ abstract class SeedbedSuite {
     System.getProperties().putAll(load(file.resolveSibling("system.properties")));
     ClassLoader.getSystemClassLoader()
         .setDefaultAssertionStatus(!setting("enableAssertions").equals("false"));
+    if (!setting("requestedTestMethod").isEmpty()) {
+      throw new IllegalStateException("-Dtest=CLASS#METHOD needs Surefire 2.19 or later");
+    }
     // Surefire has already applied the parts that name classes.
     if (setting("requestedTest").contains("#")) {
       selection = surefireClass("testset.TestListResolver").getConstructor(String.class)

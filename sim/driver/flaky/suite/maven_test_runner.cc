@@ -17,7 +17,7 @@ constexpr std::string_view kJavaOfSurefire = R"sh(set -e
 java=$(readlink -f "$(command -v "${home:+$home/bin/}java")")
 export JAVA_HOME="${java%/bin/java}"
 calls=${0%/bin/java}
-if [ $# -gt 4 ]; then
+if [ $# -ge 3 ]; then
   call=$(mktemp -d "$calls/call-XXXXXX")
   env -0 >"$call/variables"
   "${java%/*}/javac" -d "$call" "$calls/SeedbedRecorder.java" "$calls/SeedbedSuite.java"
@@ -27,8 +27,7 @@ exec "$java" "$@"
 )sh";
 
 bool is_maven(const SuiteRequest& request) {
-  return ask_natively(joined_words({request.launcher, {request.command.front(), "--version"}}))
-             .find("Apache Maven ") != std::string::npos;
+  return answer_to_version(request).find("Apache Maven ") != std::string::npos;
 }
 
 std::vector<TestBinary> build_maven_tests(const SuiteRequest& request) {

@@ -92,11 +92,14 @@ bool binary_contains(const std::string& path, std::string_view text) {
   return guest::code::ElfFile(path).bytes().find(text) != std::string_view::npos;
 }
 
-std::string ask_natively(const CommandWords& command) {
-  const std::string line = shell_line_of(command) + " 2>&1";
-  return Forked([&] { return run_shell_line(line).output; })
-      .wait(std::chrono::minutes(2))
-      .value_or("");
+const std::string& answer_to_version(const SuiteRequest& request) {
+  if (request.version) return *request.version;
+  const CommandWords launcher = with_variables(request.launcher, {"CARGO_TERM_COLOR=never"});
+  const CommandWords options(request.command.begin(), std::ranges::find(request.command, "--"));
+  const std::string line =
+      shell_line_of(joined_words({launcher, options, {"--version"}})) + " 2>&1";
+  Forked question([&] { return run_shell_line(line).output; });
+  return request.version.emplace(question.wait(std::chrono::minutes(2)).value_or(""));
 }
 
 std::string variable_of(const SuiteRequest& request, const std::string& name) {

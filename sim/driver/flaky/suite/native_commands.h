@@ -23,9 +23,9 @@ std::string program_of(const SuiteRequest& request);
 // True if `path` is an ELF file that contains `text`.
 bool binary_contains(const std::string& path, std::string_view text);
 
-// Blocks, for at most two minutes of processor time and sleep. Returns what the command prints to
-// stdout and stderr. It gets no input.
-std::string ask_natively(const CommandWords& command);
+// Blocks the first time, for at most two minutes of processor time and sleep. Returns what the
+// request's command prints to stdout and stderr if it gets the option --version, and no input.
+const std::string& answer_to_version(const SuiteRequest& request);
 
 // The value that the request's command would find in that variable; empty if it is not set.
 std::string variable_of(const SuiteRequest& request, const std::string& name);

@@ -1,8 +1,8 @@
 // pytest, however it is started. Its arguments stay as they are: the variable PYTEST_PLUGINS loads
 // plugins/seedbed_pytest.py, which lists the tests and selects one.
+
 #include <algorithm>
 
-#include "sim/core/strings.h"
 #include "sim/driver/flaky/suite/listing.h"
 #include "sim/driver/flaky/suite/native_commands.h"
 #include "sim/guest/files/record_file.h"
@@ -11,10 +11,9 @@ namespace seedbed {
 namespace {
 
 bool is_pytest(const SuiteRequest& request) {
-  const CommandWords options(request.command.begin(), std::ranges::find(request.command, "--"));
-  const std::string answer = ask_natively(joined_words({request.launcher, options, {"--version"}}));
-  return std::ranges::any_of(split_words(answer, "\n"),
-                             [](const std::string& line) { return line.starts_with("pytest "); });
+  // The question costs as much as a small suite.
+  if (!std::ranges::search(request.command, CommandWords{"-m", "pytest"}).empty()) return true;
+  return ("\n" + answer_to_version(request)).find("\npytest ") != std::string::npos;
 }
 
 std::vector<SuiteTest> list_pytest_tests(const SuiteRequest& request) {

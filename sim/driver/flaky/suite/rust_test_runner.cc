@@ -78,12 +78,12 @@ std::vector<SuiteTest> list_rust_tests(const SuiteRequest& request) {
   return tests;
 }
 
-// Only Cargo knows what an alias such as `t` stands for.
+// Cargo refuses the option, and prints the usage of its verb, also behind an alias such as `t`.
 bool is_cargo_test(const SuiteRequest& request) {
-  const CommandWords options(request.command.begin(), std::ranges::find(request.command, "--"));
-  const CommandWords launcher = with_variables(request.launcher, {"CARGO_TERM_COLOR=never"});
-  return ask_natively(joined_words({launcher, options, {"--help"}})).find("cargo test [OPTIONS]") !=
-         std::string::npos;
+  return std::ranges::any_of(
+      split_words(answer_to_version(request), "\n"), [](const std::string& line) {
+        return line.starts_with("Usage: ") && line.find("TESTNAME") != std::string::npos;
+      });
 }
 
 // A variable replaces the user's runner, which --config would try to merge with this one.

@@ -7,6 +7,7 @@
 
 #include <filesystem>
 #include <functional>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -37,6 +38,7 @@ struct SuiteRequest {
   std::filesystem::path folder;  // for binaries and helpers; it outlasts the suite
   Scenario scenario;             // of `exec`, with the user's settings
   std::function<void(const std::string&)> warn = [](const std::string& /*sentence*/) {};
+  mutable std::optional<std::string> version = {};  // the cache of answer_to_version()
 };
 
 struct TestRunner {

@@ -117,6 +117,7 @@ int run_suite(const ExecArguments& arguments, const Context& context) {
       test_runner_for(request, arguments.suite == "true" ? "" : arguments.suite);
   SuiteFolder folder(arguments.record);
   request.folder = folder.path();
+  driver.announce("building and listing the tests");
   std::vector<SuiteTest> tests = list_tests(runner, request);
   if (tests.empty()) throw ConfigError("--suite: the command selects no test");
   std::vector<TestRecord> records =

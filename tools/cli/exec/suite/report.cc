@@ -189,7 +189,7 @@ std::string SuiteReport::details(const TestRecord& record, const TestFailure& fa
 std::string SuiteReport::details(const TestRecord& record) const {
   const std::string cause = message_of_test(record);
   if (!record.finding()) return cause.empty() ? "" : std::string(without_blanks(cause)) + "\n";
-  if (record.difference || record.failures.size() < 2)
+  if (record.difference || (record.failures.size() < 2 && record.status() != TestStatus::kFlaky))
     return details(record, first_failure(record));
   std::string text;
   for (const TestFailure& failure : record.failures) {
