@@ -38,8 +38,8 @@ struct CodeTable {
   // Of a Go program: the indices of the sites at its `go` statements and at the entry of main.main,
   // in order. Until it reaches one, its own code has a single goroutine. Empty for any other file.
   std::vector<uint32_t> concurrency_starts;
-  // Of a test binary of Go, in order: the offsets of the functions of the package `testing`; and the
-  // indices of the sites at other `go` statements, and at the entries of the tests.
+  // Of a test binary of Go, in order: the offsets of the functions of the package `testing`; and
+  // the indices of the sites at other `go` statements, and at the entries of the tests.
   std::vector<code::AddressRange> test_runner;
   std::vector<uint32_t> test_starts;
   // Why the file's code has no sites; otherwise empty.

@@ -7,7 +7,7 @@
 #include "sim/core/check.h"
 #include "sim/core/guard.h"
 #include "sim/guest/call.h"
-#include "sim/guest/proc/entries.h"
+#include "sim/guest/file_tree.h"
 #include "sim/guest/stalls/instruments.h"
 
 namespace seedbed::guest {
@@ -65,7 +65,7 @@ std::optional<Location> TestGate::file_at(const Call& call, const std::string& p
     thread_ = call.thread.id;
     children_of_start_ = call.thread.children;
   }
-  return test_ ? proc::text_file(*test_) : Location();
+  return test_ ? Location{.mode = S_IFREG | 0444, .text = *test_} : Location();
 }
 
 }  // namespace seedbed::guest

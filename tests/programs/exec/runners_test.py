@@ -27,7 +27,8 @@ def test_never(): pass
 def test_exits(): os._exit(0)
 """)
         self.assertEqual(
-            self.statuses("--no-shrink", "env", "PYTHONPATH=.", "pytest", "-k", "not other", code=1),
+            self.statuses("--no-shrink", "env", "PYTHONPATH=.", "pytest", "-k", "not other",
+                          code=1),
             {"test_x[a b]": "always_fails", "test_x[a::[{b}]* #1]": "passed",
              "test_x[2024-05-14]": "passed", "test_skip": "skipped", "test_never": "skipped",
              "(all tests)": "skipped", "test_exits": "inconclusive"})

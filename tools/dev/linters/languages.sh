@@ -117,7 +117,7 @@ lint_java() {
   need default-jdk-headless javac -version && need checkstyle command -v checkstyle &&
     need junit5 test -f /usr/share/java/junit-platform-launcher.jar || return "$exit_usage"
   local junit
-  junit=$(printf '%s:' /usr/share/java/{junit4,apiguardian-api}.jar \
+  junit=$(printf '%s:' /usr/share/java/{junit4,junit-jupiter-api,apiguardian-api}.jar \
     /usr/share/java/junit-platform-{commons,engine,launcher}.jar)
   checkstyle -c "$settings/checkstyle.xml" "$@" || status=1
   # One file at a time: programs in different folders may have classes of the same name.

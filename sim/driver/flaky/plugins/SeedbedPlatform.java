@@ -47,6 +47,11 @@ final class SeedbedPlatform extends SeedbedSuite implements TestExecutionListene
     for (TestIdentifier engine : plan.getRoots()) {
       addTests(plan, engine, engine.getDisplayName());
     }
+    if (ClassLoader.getSystemResource("SeedbedWarmUp.class") != null) {
+      launcher.execute(request().selectors(DiscoverySelectors.selectClass("SeedbedWarmUp"))
+          .configurationParameter("junit.jupiter.extensions.autodetection.enabled", "false")
+          .build());
+    }
   }
 
   private LauncherDiscoveryRequestBuilder request() {

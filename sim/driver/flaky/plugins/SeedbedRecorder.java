@@ -1,3 +1,4 @@
+import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -47,6 +48,10 @@ public final class SeedbedRecorder {
     if (status != 0) {
       System.exit(status);
     }
+    // This fails in a project without Jupiter, which does not need it.
+    ToolProvider.getSystemJavaCompiler().run(null, System.err, new ByteArrayOutputStream(),
+        "-proc:none", "-cp", joined, "-d", kept.toString(),
+        call.resolveSibling("SeedbedWarmUp.java").toString());
 
     List<String> words = new ArrayList<>();
     words.add(System.getProperty("user.dir"));

@@ -1,8 +1,6 @@
 // pytest, however it is started. Its arguments stay as they are: the variable PYTEST_PLUGINS loads
 // plugins/seedbed_pytest.py, which lists the tests and selects one.
 
-#include <algorithm>
-
 #include "sim/driver/flaky/suite/listing.h"
 #include "sim/driver/flaky/suite/native_commands.h"
 #include "sim/guest/files/record_file.h"
@@ -12,7 +10,8 @@ namespace {
 
 bool is_pytest(const SuiteRequest& request) {
   // The question costs as much as a small suite.
-  if (!std::ranges::search(request.command, CommandWords{"-m", "pytest"}).empty()) return true;
+  const CommandWords& words = request.command;
+  if (words.size() > 2 && words[1] == "-m" && words[2] == "pytest") return true;
   return ("\n" + answer_to_version(request)).find("\npytest ") != std::string::npos;
 }
 

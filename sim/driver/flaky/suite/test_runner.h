@@ -45,7 +45,8 @@ struct TestRunner {
   std::string_view name;  // in --suite=NAME
   // Blocks. It may ask the command for its version.
   bool (*recognises)(const SuiteRequest& request);
-  // Blocks. Builds natively, and lists in a simulation the tests that the command selects. Throws ConfigError.
+  // Blocks. Builds natively, and lists in a simulation the tests that the command selects. Throws
+  // ConfigError.
   std::vector<SuiteTest> (*list)(const SuiteRequest& request);
   bool shares_start = false;  // its tests have one command, whose plugin asks which one to run
 };
