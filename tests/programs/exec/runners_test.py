@@ -183,6 +183,15 @@ class MavenSuite(SuiteCase):
             @Test public void slow() {}""")
         self.expect_results(excluded="java.lang.Cloneable")
 
+    def test_regress_builds_the_test_again(self):
+        source = "public class ShopTest { @org.junit.Test public void a() { assert %s; } }"
+        self.project("junit:junit:4.13.2", "")
+        self.write("ShopTest.java", source % "false")
+        self.statuses("--no-shrink", "--record", "found", "mvn", "test", code=1)
+        self.call(SEEDBED, "regress", "found", code=1)
+        self.write("ShopTest.java", source % "true")
+        self.assertIn("stays fixed", self.call(SEEDBED, "regress", "found").stdout)
+
 
 if __name__ == "__main__":
     result = unittest.main(exit=False).result

@@ -95,7 +95,9 @@ bool binary_contains(const std::string& path, std::string_view text) {
 const std::string& answer_to_version(const SuiteRequest& request) {
   if (request.version) return *request.version;
   const CommandWords launcher = with_variables(request.launcher, {"CARGO_TERM_COLOR=never"});
-  const CommandWords options(request.command.begin(), std::ranges::find(request.command, "--"));
+  CommandWords options(request.command.begin(), std::ranges::find(request.command, "--"));
+  for (const char* quiet : {"-q", "--quiet"})
+    std::erase(options, quiet);  // Maven would omit its name
   const std::string line =
       shell_line_of(joined_words({launcher, options, {"--version"}})) + " 2>&1";
   Forked question([&] { return run_shell_line(line).output; });
