@@ -76,10 +76,11 @@ Cycle::Confirmation Cycle::confirm(const CampaignFinding& finding, const Scenari
 }
 
 Shrunk Cycle::shrink(const Reproducer& whole, const ShrinkLimits& limits) {
-  ShrinkOptions options{.budget = limits.time,
+  ShrinkOptions options{.budget = limits.time.length,
                         .revision = context_.revision,
-                        .interrupted = [&] { return context_.interrupted() || limits.is_over(); },
-                        .workers = limits.workers};
+                        .interrupted = context_.interrupted,
+                        .workers = limits.workers,
+                        .counts_processor_time = !limits.time.is_stated};
   if (!limits.file.empty()) {
     options.better = [&](Reproducer best) {
       best.about = whole.about;

@@ -27,6 +27,13 @@
 
 namespace seedbed {
 
+// A time that the user states is elapsed time. A default is processor time, so that a busy machine
+// gives the same result as an idle one.
+struct ShrinkTime {
+  std::chrono::milliseconds length = ShrinkOptions().budget;
+  bool is_stated = false;
+};
+
 // Each step blocks, may fork, and ends early at an interrupt.
 class Cycle {
  public:
@@ -40,10 +47,9 @@ class Cycle {
     std::vector<ControlRecords> controls;  // by scenario
   };
   struct ShrinkLimits {
-    std::chrono::milliseconds time = ShrinkOptions().budget;
+    ShrinkTime time;
     uint32_t workers = 1;
     std::string file = {};  // gets each smaller reproducer at once, so that a kill loses nothing
-    std::function<bool()> is_over = [] { return false; };  // a further limit
   };
 
   explicit Cycle(DriverContext context) : context_(std::move(context)) {}

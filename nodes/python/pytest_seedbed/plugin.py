@@ -31,7 +31,7 @@ def pytest_addoption(parser: pytest.Parser) -> None:
     add("--seedbed-explorer", metavar="NAME", help="who chooses the runs, such as auto or uniform")
     add("--seedbed-gaps", choices=["fail", "warn"], help="what a gap in the test does")
     add("--seedbed-workers", type=_count, metavar="N", help="processes of each hunt [all cores]")
-    add("--seedbed-shrink-time", type=_time, default="30s", metavar="TIME", help="at most [30s]")
+    add("--seedbed-shrink-time", type=_time, metavar="TIME", help="[30s of processor time]")
     add("--seedbed-command", metavar="PATH", help="the seedbed executable [the installed one]")
 
 
@@ -143,8 +143,9 @@ class _Hunt:
             f"--seeds={seeds[0]}..{seeds[-1]}" if seed is None else f"--seed={seed}",
             f"--gaps={option('seedbed_gaps') or gaps}",
             f"--max-inconclusive={float(inconclusive)}",
-            f"--shrink-time={option('seedbed_shrink_time')}",
         ]
+        if shrink_time := option("seedbed_shrink_time"):
+            options.append(f"--shrink-time={shrink_time}")
         if seed is None:  # a single seed is always its ordinary run
             options.append(f"--explorer={option('seedbed_explorer') or explorer}")
         under_xdist = hasattr(self._test.config, "workerinput")

@@ -68,10 +68,13 @@ std::string RunnerLink::outcome() const {
 }
 
 bool RunnerLink::is_test_sequential() const {
-  // Goroutines and the timers of Node.js need no system call of their own.
-  if (options_.runner() == "go" || options_.runner() == "node") return false;
+  const guest::TestGate::Activity& activity = gate_.activity();
+  if (activity.has_sockets) return false;
+  // Go and Node.js have threads and timed waits of their own, whatever the test does.
+  if (options_.runner() == "go") return !activity.has_goroutines_or_timers;
+  if (options_.runner() == "node") return text_in_report(gate_.report(), "/activity") == "none";
   const uint32_t threads_of_runner = options_.runner() == "rust" ? 1 : 0;
-  return gate_.activity().children <= threads_of_runner && !gate_.activity().has_timers_or_sockets;
+  return activity.children <= threads_of_runner && !activity.has_timers;
 }
 
 void RunnerLink::conclude(programs::Machine& machine, bool has_succeeded) {

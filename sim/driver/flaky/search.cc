@@ -8,16 +8,17 @@
 #include <set>
 
 #include "sim/child/runtimes.h"
+#include "sim/child/usage_clock.h"
 #include "sim/core/check.h"
 #include "sim/core/stall_event.h"
 #include "sim/driver/cycle.h"
 #include "sim/driver/files/write_back.h"
-#include "sim/driver/flaky/time_budget.h"
 #include "sim/driver/flaky/write_order.h"
 #include "sim/explore/reproducer/replay/byte_comparison.h"
 #include "sim/explore/reproducer/replay/differences.h"
 #include "sim/explore/reproducer/replay/failure_identity.h"
 #include "sim/explore/reproducer/replay/limit_endings.h"
+#include "sim/explore/reproducer/shrink_clock.h"
 #include "sim/explore/twice.h"
 #include "sim/programs/plan/options.pb.h"
 #include "sim/programs/plan/program_plan.h"
@@ -29,8 +30,6 @@
 namespace seedbed {
 namespace {
 
-// A TimeBudget ends it sooner.
-constexpr std::chrono::hours kLongestShrinking{24 * 365};
 // Without --keep-going, a hunt that has its failure tries only so many seeds for another.
 constexpr uint64_t kMaxSeedsBelowMargin = 100;
 
@@ -196,11 +195,10 @@ class FailureSearch {
     if (!whole) return std::nullopt;
     report_.is_shrunk = size_of(*whole).faults == 0;
     if (!shrinks || report_.is_shrunk) return whole;
-    TimeBudget budget(options_.shrink_time);
     // The experiments with the remaining stalls get at least a third of the time.
-    Shrunk shrunk = cycle_.shrink(*whole, {.time = kLongestShrinking,
-                                           .workers = options_.hunt.workers,
-                                           .is_over = [&] { return budget.has_used_thirds(2); }});
+    const ShrinkTime& time = options_.shrink_time;
+    Shrunk shrunk = cycle_.shrink(
+        *whole, {.time = {time.length * 2 / 3, time.is_stated}, .workers = options_.hunt.workers});
     report_.is_shrunk = shrunk.complete;
     if (!shrunk.failure.empty()) {
       report_.notes.push_back(fmt::format("The run was not shrunk: {}.", shrunk.failure));
@@ -210,13 +208,15 @@ class FailureSearch {
       report_.notes.push_back(fmt::format("Shrinking ended early, after {} (--shrink-time).",
                                           count_text(shrunk.runs, "run")));
     }
-    if (choices_at(shrunk.best, kStallEvent) > 0) shorten_stalls(shrunk.best, budget);
+    if (choices_at(shrunk.best, kStallEvent) > 0)
+      shorten_stalls(shrunk.best, time.length - shrunk.spent);
     return shrunk.best;
   }
 
-  void shorten_stalls(Reproducer& reproducer, TimeBudget& budget) {
+  void shorten_stalls(Reproducer& reproducer, Duration budget) {
+    ShrinkClock clock(/*counts_processor_time=*/!options_.shrink_time.is_stated);
     const StallAnalysis analysis = analyse_stalls(cycle_.runner(), reproducer, [&] {
-      return context_.interrupted() || budget.has_used_thirds(3);
+      return context_.interrupted() || clock.spent() >= budget;
     });
     report_.kind = analysis.kind;
     report_.evidence = analysis.evidence;
@@ -290,7 +290,8 @@ class FailureSearch {
     if (options_.keeps_going) return hunted_.runs;
     CampaignOptions options = options_.hunt;
     options.seeds = std::min(options.seeds, kSample);
-    options.time = options_.shrink_time;
+    options.time.reset();
+    if (options_.shrink_time.is_stated) options.time = options_.shrink_time.length;
     options.until_bug = false;
     const CampaignResult sample = cycle_.hunt(options, /*shows_progress=*/false);
     return sample.endings[Verdict::kPass] > 0 ? 0 : sample.runs;

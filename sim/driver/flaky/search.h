@@ -4,12 +4,12 @@
 //   const CommandResult found = search_for_failure(scenario, {.hunt = {.seeds = 100}}, context);
 #pragma once
 
-#include <chrono>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "sim/child/host/program_inputs.h"
+#include "sim/driver/cycle.h"
 #include "sim/driver/driver_context.h"
 #include "sim/driver/flaky/observed_run.h"
 #include "sim/driver/flaky/stall_analysis.h"
@@ -41,8 +41,7 @@ struct FailureSearchOptions {
   bool keeps_going = false;  // after the first failing seed
   bool shrinks = true;
   bool seeks_others = true;
-  // Elapsed time. None: a fixed processor time, which a busy machine does not use up.
-  std::optional<std::chrono::milliseconds> shrink_time = {};
+  ShrinkTime shrink_time = {};  // for each failure, with the experiments that tell its kind
   std::optional<std::string> record = {};  // the reproducer's path; none: a new temporary folder
   std::shared_ptr<const explore::TestBuild> build = {};  // for the reproducer; may be null
   RunDisplay display = {};

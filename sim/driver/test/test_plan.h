@@ -4,7 +4,6 @@
 //   if (result.outcome != TestOutcome::kPass) show(result.message);
 #pragma once
 
-#include <chrono>
 #include <cstdint>
 #include <filesystem>
 #include <functional>
@@ -31,7 +30,7 @@ struct TestPlan {
   GapPolicy gaps = GapPolicy::kFail;
   std::vector<std::string> optional_faults;  // it is only a warning if one of these never fires
   double max_inconclusive_percent = 10;
-  std::optional<std::chrono::milliseconds> shrink_time;  // none: a finding is kept as it is
+  std::optional<ShrinkTime> shrink_time;  // none: a finding is kept as it is
   std::optional<ScenarioOrigin> origin =
       {};                       // for new reproducers; none if the scenario is generated
   bool lacks_env_file = false;  // see PresentScenario

@@ -39,7 +39,8 @@ Shrunk shrink(Runner& runner, const Reproducer& reproducer, const ShrinkOptions&
   return {.best = shrinker.best(),
           .runs = shrinker.runs(),
           .complete = complete,
-          .snapshots = shrinker.snapshots()};
+          .snapshots = shrinker.snapshots(),
+          .spent = shrinker.spent()};
 }
 
 }  // namespace seedbed

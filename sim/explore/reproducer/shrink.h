@@ -54,6 +54,8 @@ struct ShrinkOptions {
   std::function<bool()> interrupted;
   // For runs of programs; 0: one for each core. A complete result does not depend on it.
   size_t workers = 0;
+  // Whether `budget` is processor time for each worker, instead of elapsed time.
+  bool counts_processor_time = false;
 };
 
 struct SnapshotUse {
@@ -67,6 +69,7 @@ struct Shrunk {
   bool complete = false;  // nothing more can be left out; otherwise time was up, or interrupted
   std::string failure;    // why it could not even begin; as a rule empty
   SnapshotUse snapshots = {};
+  std::chrono::nanoseconds spent = {};  // of the budget
 };
 
 Shrunk shrink(Runner& runner, const Reproducer& reproducer, const ShrinkOptions& options);

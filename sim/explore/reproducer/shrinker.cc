@@ -59,16 +59,14 @@ Shrinker::Shrinker(Runner& runner, const Reproducer& original, const ShrinkOptio
     : runner_(runner),
       original_(original),
       options_(options),
-      deadline_(std::chrono::steady_clock::now() + options.budget),
+      clock_(options.counts_processor_time),
       standstill_(original.verdict == to_string(Verdict::kLiveness)),
       best_(original) {
   if (subject_of(original.scenario).shrinks_in_parallel)
     pool_.emplace(runner, original, options.workers, [this] { return must_stop(); });
 }
 
-bool Shrinker::must_stop() const {
-  return std::chrono::steady_clock::now() >= deadline_ || is_interrupted();
-}
+bool Shrinker::must_stop() const { return spent() >= options_.budget || is_interrupted(); }
 
 bool Shrinker::takes_turns() const { return has_own_workload(best_.scenario.data); }
 
@@ -224,7 +222,7 @@ void Shrinker::find_nearest_pass() {
   const int lines = lines_of(best_.script);
   for (int line = 0; line < lines; ++line) {
     // It is worth a quarter more of what was granted. Runs of programs end at the deadline.
-    const bool late = std::chrono::steady_clock::now() >= deadline_ + options_.budget / 4;
+    const bool late = spent() >= options_.budget + options_.budget / 4;
     if (late || out_of_events(options_.events * 5 / 4)) break;
     std::vector<explore::ShrinkTrial> trials;
     for (int next = line; next < lines && trials.size() < lookahead(); ++next)

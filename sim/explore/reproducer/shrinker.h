@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "sim/explore/reproducer/shrink.h"
+#include "sim/explore/reproducer/shrink_clock.h"
 #include "sim/explore/reproducer/trial_pool.h"
 
 namespace seedbed {
@@ -45,6 +46,7 @@ class Shrinker {
   const ShrinkOptions& options() const { return options_; }
   uint64_t runs() const { return runs_; }
   const SnapshotUse& snapshots() const { return snapshots_; }
+  std::chrono::nanoseconds spent() const { return clock_.spent(pool_ ? pool_->busy() : 1); }
   bool is_interrupted() const { return options_.interrupted && options_.interrupted(); }
   bool out_of_time() const { return must_stop() || out_of_events(options_.events); }
   // The turns of clients that are programs stay where they are when others are removed. Another
@@ -69,7 +71,7 @@ class Shrinker {
   Runner& runner_;
   const Reproducer& original_;
   const ShrinkOptions& options_;
-  const std::chrono::steady_clock::time_point deadline_;
+  mutable ShrinkClock clock_;
   const bool standstill_;  // what was found is that nothing gets done any more
   Reproducer first_;       // the original, with its operations listed
   Reproducer best_;

@@ -24,6 +24,10 @@ TrialPool::~TrialPool() {
   }
 }
 
+size_t TrialPool::busy() const {
+  return slots_.size() - std::ranges::count(slots_, std::string(), &Slot::trial);
+}
+
 void TrialPool::set_base(const Reproducer& best, const explore::ShrinkOutcome& outcome) {
   if (outcome.dated_script().empty()) return;
   DatedScript lines = decode_lines(outcome.dated_script());

@@ -26,6 +26,7 @@ class TrialPool {
   ~TrialPool();
 
   size_t capacity() const { return capacity_; }
+  size_t busy() const;  // the workers that have a trial
   // Later trials are variants of `best`, whose run had this `outcome`.
   void set_base(const Reproducer& best, const explore::ShrinkOutcome& outcome);
   // Blocks. `trials` are serialised ShrinkTrials. Returns the outcome of the first, or nothing as

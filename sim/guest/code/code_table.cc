@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cstring>
+#include <iterator>
 #include <set>
 #include <utility>
 
@@ -105,28 +106,37 @@ bool is_go_test_function(std::string_view name) {
                                 name.starts_with("Fuzz") || name.starts_with("Benchmark"));
 }
 
+// Go 1.23 has replaced startTimer by newTimer.
+constexpr std::string_view kGoFunctionsOfConcurrency[] = {"testing.(*T).Parallel", "time.Sleep",
+                                                          "time.newTimer", "time.startTimer"};
+
 void add_go_tests_to(CodeTable& table, Binary& binary) {
   const auto site_from = [&](uint64_t offset) {
     return static_cast<uint32_t>(
         std::ranges::lower_bound(table.sites, offset, {}, &CodeSite::offset) - table.sites.begin());
   };
   std::set<uint32_t> starts(table.concurrency_starts.begin(), table.concurrency_starts.end());
+  std::set<uint32_t> tests;
+  std::set<uint32_t> signs;
   for (const GoFunction& function : binary.go().functions()) {
     const std::string_view name = binary.go().name_of(function);
     const bool is_runner = name.starts_with("testing.") || name == "main.main";
-    if (!is_runner && !is_go_test_function(name)) continue;
+    const bool is_sign = std::ranges::count(kGoFunctionsOfConcurrency, name) > 0;
+    if (!is_runner && !is_sign && !is_go_test_function(name)) continue;
     const std::optional<uint64_t> offset = binary.file.offset_of_code(function);
     if (!offset) continue;
     const uint32_t first = site_from(*offset);
     const uint32_t end = site_from(*offset + function.size());
+    if (is_sign && end > first) signs.insert(first);
     if (is_runner) {
       table.test_runner.push_back({*offset, *offset + function.size()});
       starts.erase(starts.lower_bound(first), starts.lower_bound(end));
-    } else if (end > first + 1) {  // otherwise it calls nothing, and has no two steps to part
-      starts.insert(first);
+    } else if (!is_sign && end > first + 1) {  // a test of one step has nothing for a stall to part
+      tests.insert(first);
     }
   }
-  table.test_starts.assign(starts.begin(), starts.end());
+  std::ranges::set_union(starts, tests, std::back_inserter(table.test_starts));
+  std::ranges::set_union(starts, signs, std::back_inserter(table.signs_of_concurrency));
 }
 
 CodeTable load_or_make_table(Binary& binary) {

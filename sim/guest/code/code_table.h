@@ -38,10 +38,13 @@ struct CodeTable {
   // Of a Go program: the indices of the sites at its `go` statements and at the entry of main.main,
   // in order. Until it reaches one, its own code has a single goroutine. Empty for any other file.
   std::vector<uint32_t> concurrency_starts;
-  // Of a test binary of Go, in order: the offsets of the functions of the package `testing`; and
-  // the indices of the sites at other `go` statements, and at the entries of the tests.
-  std::vector<code::AddressRange> test_runner;
+  // These are for a test binary of Go, and in order.
+  std::vector<code::AddressRange> test_runner;  // the offsets of the package `testing`
+  // The indices of the sites at the `go` statements of other packages, and at the tests' entries.
   std::vector<uint32_t> test_starts;
+  // Those of the same `go` statements, and of the entries of the functions that set a timer or
+  // make a test parallel.
+  std::vector<uint32_t> signs_of_concurrency;
   // Why the file's code has no sites; otherwise empty.
   std::string obstacle;
 };

@@ -89,12 +89,14 @@ class PageEditor {
   bool has_failed_ = false;
 };
 
-// The indices of the sites that have breakpoints for stalls, in order.
+// The indices of the sites that have breakpoints, in order, apart from those for coverage.
 std::vector<uint32_t> sites_for_stalls(const Breakpoints::Module& module) {
   if (module.awaited != nullptr) return *module.awaited;
   std::vector<uint32_t> indices;
   indices.reserve(module.stall_sites.size());
   for (const Breakpoints::StallSite& site : module.stall_sites) indices.push_back(site.index);
+  const auto watched = indices.insert(indices.end(), module.watched.begin(), module.watched.end());
+  std::ranges::inplace_merge(indices, watched);
   return indices;
 }
 
@@ -140,7 +142,8 @@ bool Breakpoints::scan(const Tracee& tracee, const std::function<void(Module&)>&
     if (is_known || mapping.path.empty() || mapping.may_change) continue;
     Module& module = modules_.emplace_back(Module{.mapping = mapping});
     select(module);
-    if (module.stall_sites.empty() && module.reached.empty() && module.awaited == nullptr) {
+    if (module.stall_sites.empty() && module.reached.empty() && module.awaited == nullptr &&
+        module.watched.empty()) {
       module.table = nullptr;
       continue;
     }
@@ -160,6 +163,7 @@ void Breakpoints::remove(const Tracee& tracee, Address begin, uint64_t size, Rea
     clear_breakpoints(tracee, module);
     module.stall_sites.clear();
     module.awaited = nullptr;
+    module.watched = {};
     instructions_.clear();
   }
   if (reason == Reason::kReplaced) needs_scan |= std::erase_if(modules_, is_affected) > 0;

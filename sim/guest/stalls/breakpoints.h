@@ -48,6 +48,7 @@ class Breakpoints {
     std::span<bool> reached;                 // see BlockWatcher; may be empty
     // Unless null, it has no stall sites yet, but breakpoints at these starts of its table.
     const std::vector<uint32_t>* awaited = nullptr;
+    std::span<const uint32_t> watched = {};  // further sites, whose first hit goes to the TestGate
   };
 
   struct Hit {

@@ -15,6 +15,7 @@
 #include "sim/guest/coverage/block_watcher.h"
 #include "sim/guest/stalls/generated_code.h"
 #include "sim/guest/stalls/stall_experiment.h"
+#include "sim/guest/stalls/test_gate.h"
 #include "sim/guest/trace/filter.h"
 
 namespace seedbed::guest {
@@ -87,6 +88,8 @@ void Instruments::select_sites(Breakpoints::Module& module, Breakpoints& breakpo
     breakpoints.awaits_go_test = is_go_test;
     return;
   }
+  if (is_go_test && kernel_.test_gate != nullptr)
+    module.watched = module.table->signs_of_concurrency;
   const StallPlan& plan = stalls_.plan();
   const int kinds = ((plan.kinds & StallPlan::kSync) != 0 ? CodeSite::kSync : 0) |
                     ((plan.kinds & StallPlan::kMemory) != 0 ? CodeSite::kMemory : 0);
@@ -247,6 +250,8 @@ std::optional<Breakpoints::Hit> Instruments::recognise_breakpoint(Thread& thread
 
 std::optional<Stop> Instruments::at_breakpoint(Thread& thread, const Breakpoints::Hit& hit) {
   CHECK(thread.tracee.registers().instruction_pointer() == hit.address);
+  if (std::ranges::binary_search(hit.module->watched, hit.code - hit.module->table->sites.data()))
+    kernel_.test_gate->note_goroutine_or_timer();
   if (hit.site == nullptr) {
     lift_for_good(thread, hit);
     return std::nullopt;

@@ -14,10 +14,10 @@ namespace seedbed::guest {
 namespace {
 
 constexpr size_t kMaxTestReportBytes = size_t{256} << 20;
-constexpr std::string_view kCallsOfTimersAndSockets[] = {
-    "alarm",  "clock_nanosleep", "connect",      "epoll_pwait",   "epoll_wait",
-    "futex",  "nanosleep",       "pselect6",     "select",        "setitimer",
-    "socket", "socketpair",      "timer_create", "timerfd_create"};
+constexpr std::string_view kCallsOfTimers[] = {
+    "alarm",    "clock_nanosleep", "epoll_pwait", "epoll_wait",   "futex",         "nanosleep",
+    "pselect6", "select",          "setitimer",   "timer_create", "timerfd_create"};
+constexpr std::string_view kCallsOfSockets[] = {"connect", "socket", "socketpair"};
 
 }  // namespace
 
@@ -49,7 +49,8 @@ void TestGate::before_call(const Call& call) {
   if (name == "futex" &&
       ((call[1] & FUTEX_CMD_MASK) != FUTEX_WAIT_BITSET || call[3] == 0 || !has_plugin_))
     return;
-  activity_.has_timers_or_sockets |= std::ranges::count(kCallsOfTimersAndSockets, name) > 0;
+  activity_.has_timers |= std::ranges::count(kCallsOfTimers, name) > 0;
+  activity_.has_sockets |= std::ranges::count(kCallsOfSockets, name) > 0;
 }
 
 std::optional<Location> TestGate::file_at(const Call& call, const std::string& path) {

@@ -32,7 +32,9 @@ class TestGate {
   // What the thread that runs the test has done.
   struct Activity {
     uint32_t children = 0;  // threads and processes
-    bool has_timers_or_sockets = false;
+    bool has_timers = false;
+    bool has_sockets = false;
+    bool has_goroutines_or_timers = false;  // of Go's runtime; seen only in a run with stalls
   };
 
   // Applies to the Guest that was made last, and must outlive it.
@@ -52,6 +54,7 @@ class TestGate {
 
   bool is_test_running() const { return !has_plugin_ || (test_ && report_.empty()); }
   void before_call(const Call& call);
+  void note_goroutine_or_timer() { activity_.has_goroutines_or_timers = true; }
   // Nothing unless `path` is one of the two files.
   std::optional<Location> file_at(const Call& call, const std::string& path);
 

@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include <thread>
+
 #include "tests/commands/regressions/repository.h"
 
 namespace seedbed {
@@ -32,6 +34,30 @@ TEST(Shrink, KeepsLittleButTheBrokenPromiseAndNamesTheLineWithoutWhichTheRunPass
   variant.script.clear_fault();
   variant.script.clear_choice();
   EXPECT_NE(replay(runner, variant).verdict, Verdict::kViolation);
+}
+
+TEST(Shrink, WaitingUsesUpElapsedTimeButNoProcessorTime) {
+  constexpr std::chrono::milliseconds kWait{400};
+  Runner runner;
+  const Reproducer original = flapping_b05(runner);
+  for (const bool counts_processor_time : {false, true}) {
+    bool has_waited = false;
+    const auto wait = [&](const Reproducer& /*best*/) {
+      std::this_thread::sleep_for(kWait);
+      has_waited = true;
+    };
+    const auto begin = std::chrono::steady_clock::now();
+    const Shrunk shrunk = shrink(runner, original,
+                                 {.better = wait,
+                                  .interrupted = [&] { return has_waited; },
+                                  .counts_processor_time = counts_processor_time});
+    if (counts_processor_time) {
+      EXPECT_GT(shrunk.spent, Duration::zero());
+      EXPECT_LT(shrunk.spent + kWait / 2, std::chrono::steady_clock::now() - begin);
+    } else {
+      EXPECT_GE(shrunk.spent, kWait);
+    }
+  }
 }
 
 TEST(Shrink, CanBeInterruptedWithTheBestSoFar) {

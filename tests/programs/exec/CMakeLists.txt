@@ -17,10 +17,11 @@ seedbed_python_suites(Exec starts_test.py
   FULL Snapshots.test_the_same_seeds)
 seedbed_python_suites(Exec suite_test.py
   QUICK Kinds.test_the_reproducer Suites.test_a_test_that_always_fails
-  SLOW Kinds Suites GoSuite.test_one_command
+  SLOW Kinds Suites GoSuite.test_one_command GoSuite.test_goroutines
   FULL Kinds.test_a_tight_timeout GoSuite CargoSuite GoogleTestSuite)
 seedbed_python_suites(Exec runners_test.py
-  SLOW PytestSuite.test_the_arguments NodeSuite.test_each
+  SLOW PytestSuite.test_the_arguments PytestSuite.test_a_hook PytestSuite.test_a_name
+    NodeSuite.test_each
   FULL PytestSuite PytestPlugins NodeSuite MavenSuite)
 seedbed_python_suites(Exec work_test.py
   QUICK WaitsForSockets Work.test_a_sleeping_thread

@@ -6,7 +6,7 @@ import sys
 import unittest
 
 from exec_test import SEEDBED
-from suite_test import NO_STALLS, SuiteCase
+from suite_test import SuiteCase
 
 
 @unittest.skipUnless(shutil.which("pytest"), "needs pytest")
@@ -82,6 +82,20 @@ def test_fine(): pass
         self.write("test_a.py", "import pytest\ndef test_coin(): pytest.skip()\n")
         self.assertIn("skipped the test", self.call(SEEDBED, "regress", "found", code=2).stdout)
 
+    def test_a_hook_of_the_project_may_skip_a_failure_but_not_retry_it_away(self):
+        self.write("conftest.py", """import pytest
+@pytest.hookimpl(hookwrapper=True, tryfirst=True)
+def pytest_runtest_makereport(item, call):
+    report = (yield).get_result()
+    if report.failed and item.name == 'test_offline':
+        report.outcome, report.longrepr = 'skipped', ('a', 1, 'no network')
+    elif report.failed:  # as pytest-retry does
+        report.outcome = 'passed'
+""")
+        self.write("test_a.py", "def test_offline(): assert 0\ndef test_retried(): assert 0\n")
+        self.assertEqual(self.statuses("--no-shrink", "pytest", code=1),
+                         {"test_offline": "skipped", "test_retried": "always_fails"})
+
     def test_an_error_of_the_collection_is_shown(self):
         self.write("test_a.py", "import absent_module\n")
         self.assertIn("absent_module", self.exec("--suite", "pytest", code=4).stderr)
@@ -119,11 +133,19 @@ class NodeSuite(SuiteCase):
             describe("b", () => { test("(same)", (t) => t.test("part", () => assert(false))); });
             test("later", (t) => t.skip());""")
         self.write("plain.test.js", "")
-        tests = self.suite("--seeds", "1", "--no-shrink", *NO_STALLS, "npm", "test", code=1)
+        tests = self.suite("--seeds", "1", "--no-shrink", "npm", "test", code=1)
         self.assertEqual({name: test["status"] for name, test in tests.items()}, {
             "a > (same)": "passed", "b > (same)": "always_fails", "later": "skipped",
             "(all tests)": "passed"})
         self.assertIn("a.test.mjs:4", tests["b > (same)"]["identity"])
+
+    def test_timers_and_the_pool_of_threads_are_seen(self):
+        self.write("a.test.js", """const test = require("node:test");
+            const fail = () => { throw new Error(); };
+            test("plain", () => Promise.resolve().then(fail));
+            test("timer", () => new Promise((go) => setTimeout(go, 1)).then(fail));
+            test("file", () => require("node:fs/promises").stat(".").then(fail));""")
+        self.assertEqual(self.sequential_tests("node", "--test"), ["plain"])
 
     def test_the_report_names_two_writes_that_changed_places(self):
         self.write("a.test.js", """const fs = require("node:fs/promises");

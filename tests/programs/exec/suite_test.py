@@ -64,6 +64,15 @@ class SuiteCase(Case):
         tests = self.suite("--seeds", "1", *NO_STALLS, *words, code=code)
         return {name: test["status"] for name, test in tests.items()}
 
+    def sequential_tests(self, *words):
+        """The tests whose seeds would come last. Each must fail, so that it has a reproducer."""
+        tests = self.suite("--seeds", "1", "--no-shrink", "--set",
+                           "options.supervision.stall_percent=100", *words, code=1)
+        replays = {name: self.call(SEEDBED, "replay", "--json", test["reproducer"], code=1).stdout
+                   for name, test in tests.items()}
+        return sorted(name for name, replay in replays.items()
+                      if json.loads(replay)["probes"].get("servers.sequential_test"))
+
 
 class Suites(SuiteCase):
     """A script that lists and selects like GoogleTest needs no build."""
@@ -208,6 +217,17 @@ func TestPublish(t *testing.T) {
                              {"(shop_test.go:7)": "tight_timeout", "(shop_test.go:10)": "race"})
             for one in failures:
                 self.call("sh", "-c", one["repeat_seed"], code=1)
+
+    def test_goroutines_timers_and_sockets_are_seen(self):
+        self.write("shop_test.go", """package shop
+import ("syscall"; "testing"; "time")
+func TestPlain(t *testing.T) { t.Run("part", func(t *testing.T) { t.Fail() }) }
+func TestGoroutine(t *testing.T) { go t.Name(); t.Fail() }
+func TestSleep(t *testing.T) { time.Sleep(1); t.Fail() }
+func TestTimer(t *testing.T) { time.NewTimer(time.Hour); t.Fail() }
+func TestSocket(t *testing.T) { syscall.Socket(syscall.AF_INET, syscall.SOCK_STREAM, 0); t.Fail() }
+""")
+        self.assertEqual(self.sequential_tests("go", "test", "-vet=off"), ["TestPlain"])
 
     def test_no_thread_stalls_before_the_first_test(self):
         self.write("shop_test.go", 'package shop\nimport "testing"\nfunc TestA(t *testing.T) {}')

@@ -193,9 +193,7 @@ FailureSearchOptions search_options_of(const ExecArguments& arguments, CampaignO
   return {.hunt = std::move(hunt),
           .keeps_going = arguments.keep_going,
           .shrinks = !arguments.no_shrink,
-          .shrink_time = arguments.shrink_time ? std::optional(parse_duration(
-                                                     "--shrink-time", *arguments.shrink_time))
-                                               : std::nullopt,
+          .shrink_time = shrink_time_of(arguments.shrink_time, std::chrono::seconds(90)),
           .record = arguments.record,
           .display = display_of(arguments)};
 }

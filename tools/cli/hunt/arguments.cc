@@ -63,7 +63,7 @@ void add_output_options(CLI::App& verb, HuntArguments& arguments) {
   add_switch(verb, arguments.shrink, {"--shrink", "--no-shrink"},
              "Remove from each reproducer what its failure does not need");
   verb.add_option("--shrink-time", arguments.shrink_time,
-                  "The time limit for shrinking each reproducer [1m]")
+                  "The time limit for shrinking each reproducer [1m of processor time]")
       ->type_name("D");
   verb.add_flag("--pages", arguments.pages, "Write an HTML page of the run beside each reproducer");
   start_group(verb, "Output");
@@ -157,6 +157,11 @@ void require_explorable(const Scenario& scenario, Strategy explorer) {
                   to_string(explorer), scenario.name));
 }
 
+ShrinkTime shrink_time_of(const std::optional<std::string>& stated,
+                          std::chrono::milliseconds usual) {
+  return {stated ? parse_duration("--shrink-time", *stated) : usual, stated.has_value()};
+}
+
 CampaignOptions campaign_options(const HuntArguments& arguments) {
   CampaignOptions options;
   options.explorer = explorer_of(arguments);
@@ -174,7 +179,7 @@ CampaignOptions campaign_options(const HuntArguments& arguments) {
     options.twice_permille =
         static_cast<uint32_t>(parse_count("--twice", *arguments.twice, 0, 1000));
   }
-  parse_duration("--shrink-time", arguments.shrink_time);  // a mistake shows before the hunt
+  shrink_time_of(arguments.shrink_time);  // a mistake shows before the hunt
   options.fail_fast = arguments.fail_fast;
   options.extremes = arguments.extremes;
   return options;

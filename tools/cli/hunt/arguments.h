@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "sim/driver/cycle.h"
 #include "sim/explore/campaign/campaign.h"
 #include "sim/explore/campaign/store.h"
 #include "sim/explore/explorers/explorer.h"
@@ -37,7 +38,7 @@ struct HuntArguments {
   std::optional<std::string> explorer;
   std::optional<std::string> shard;
   std::optional<std::string> gaps;
-  std::string shrink_time = "1m";
+  std::optional<std::string> shrink_time;
   bool shrink = false;
   bool pages = false;
   bool fail_fast = false;
@@ -71,6 +72,10 @@ void require_explorable(const Scenario& scenario, Strategy explorer);
 
 // Workers, the explorer and the limits of a run.
 CampaignOptions campaign_options(const HuntArguments& arguments);
+
+// The `stated` value of --shrink-time, or else the `usual` one. Throws ConfigError.
+ShrinkTime shrink_time_of(const std::optional<std::string>& stated,
+                          std::chrono::milliseconds usual = ShrinkTime().length);
 
 // Opens the store that --store names, or else the default store, creating it if necessary. Returns
 // null if results are not to be stored.

@@ -51,10 +51,9 @@ void shrink_and_announce(Cycle& cycle, const Reproducer& reproducer, const std::
                          const HuntArguments& arguments) {
   std::string what = count_text(size_of(reproducer).faults, "fault");
   if (arguments.shrink && reproducer.check != kCheckerRuns && !interrupted()) {
-    const Shrunk shrunk =
-        cycle.shrink(reproducer, {.time = parse_duration("--shrink-time", arguments.shrink_time),
-                                  .workers = campaign_options(arguments).workers,
-                                  .file = path});
+    const Shrunk shrunk = cycle.shrink(reproducer, {.time = shrink_time_of(arguments.shrink_time),
+                                                    .workers = campaign_options(arguments).workers,
+                                                    .file = path});
     if (shrunk.failure.empty()) {
       what += fmt::format(", shrunk to {} and {}", count_text(size_of(shrunk.best).faults, "fault"),
                           count_text(size_of(shrunk.best).operations, "operation"));

@@ -155,6 +155,7 @@ int shrink_file(const ShrinkArguments& arguments, const Context& context) {
   const InterruptGuard guard;
   ShrinkOptions options{.revision = context.program.revision, .interrupted = interrupted};
   if (arguments.time) options.budget = parse_duration("--time", *arguments.time);
+  options.counts_processor_time = !arguments.time;
   constexpr uint64_t kMaxWorkers = 1024;
   if (arguments.workers)
     options.workers = parse_count("--workers", *arguments.workers, 1, kMaxWorkers);
@@ -199,7 +200,7 @@ void add_shrink(CLI::App& app, const Context& context, Command* chosen) {
                   "Write the shrunk reproducer to FILE [scenarios/regressions/NAME]")
       ->type_name("FILE");
   verb.add_option("--time,--shrink-time", arguments->time,
-                  "Stop after this time, and keep the smallest reproducer so far [1m]")
+                  "Stop after this time, and keep the smallest reproducer [1m of processor time]")
       ->type_name("D");
   verb.add_option("--workers", arguments->workers,
                   "Run your own programs in W processes at once [one for each core]")

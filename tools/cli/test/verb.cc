@@ -31,7 +31,7 @@ namespace {
 struct TestArguments {
   std::string scenario;
   // The limit is well above those of nodes and checkers, whose messages say which program hangs.
-  HuntArguments hunt{.twice = "100", .run_timeout = "5m", .shrink_time = "30s"};
+  HuntArguments hunt{.twice = "100", .run_timeout = "5m"};
   std::optional<std::string> seed;
   std::optional<std::string> generated;
   std::optional<std::string> reproducers;
@@ -140,7 +140,7 @@ int test_scenario(const TestArguments& arguments, const Context& context) {
                 .optional_faults = arguments.optional_faults,
                 .max_inconclusive_percent = parse_max_inconclusive(arguments.max_inconclusive)};
   if (!arguments.no_shrink)
-    plan.shrink_time = parse_duration("--shrink-time", arguments.hunt.shrink_time);
+    plan.shrink_time = shrink_time_of(arguments.hunt.shrink_time, std::chrono::seconds(30));
   const Selection& selection = hunt.selections.front();
   if (!selection.file.empty()) plan.origin = origin_of(selection);
   plan.lacks_env_file = selection.lacks_env_file;
@@ -182,7 +182,8 @@ void add_test_options(CLI::App& verb, TestArguments& arguments) {
   add("--reproducers,--record", arguments.reproducers, "DIR",
       "The folder of this test's reproducers [seedbed_reproducers/NAME, beside your scenario "
       "file]");
-  add("--shrink-time", hunt.shrink_time, "D", "The time limit for shrinking a failure [30s]");
+  add("--shrink-time", hunt.shrink_time, "D",
+      "The time limit for shrinking a failure [30s of processor time]");
   add_switch(verb, arguments.no_shrink, {"--no-shrink", "--shrink"},
              "Save the failing run without shrinking it");
   start_group(verb, "Incomplete tests");

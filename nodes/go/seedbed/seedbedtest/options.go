@@ -15,7 +15,7 @@ var (
 	explorerSetting   = newSetting("explorer", "who chooses the runs, such as auto or uniform")
 	gapsSetting       = newSetting("gaps", "what a gap in the test does: fail or warn")
 	workersSetting    = newSetting("workers", "the processes of each hunt [one for each core]")
-	shrinkTimeSetting = newSetting("shrink-time", "the limit for shrinking a failure [30s]")
+	shrinkTimeSetting = newSetting("shrink-time", "the limit for shrinking a failure [30s of processor time]")
 	commandSetting    = newSetting("command", "the seedbed executable [the one on the PATH]")
 )
 
@@ -57,7 +57,7 @@ type options struct {
 
 func readOptions(scenario Scenario) (options, error) {
 	count := uint64(orDefault(scenario.Seeds, 100))
-	o := options{seeds: seedRange{1, count}, replaysKept: true, shrinkTime: "30s",
+	o := options{seeds: seedRange{1, count}, replaysKept: true,
 		workers: workersSetting.value(), command: commandSetting.value(),
 		explorer: scenario.Explorer}
 	if name := explorerSetting.value(); name != "" {
@@ -104,7 +104,10 @@ func (o options) arguments() []string {
 	if !o.replaysKept {
 		seeds = fmt.Sprintf("--seed=%d", o.seeds.first)
 	}
-	arguments := []string{seeds, "--gaps=" + o.gaps, "--shrink-time=" + o.shrinkTime}
+	arguments := []string{seeds, "--gaps=" + o.gaps}
+	if o.shrinkTime != "" {
+		arguments = append(arguments, "--shrink-time="+o.shrinkTime)
+	}
 	if o.explorer != "" && o.replaysKept { // a single seed is always its ordinary run
 		arguments = append(arguments, "--explorer="+o.explorer)
 	}

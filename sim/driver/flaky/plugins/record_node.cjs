@@ -15,6 +15,8 @@ if (process.env.NODE_TEST_CONTEXT) {
   const write = (file, words) =>
     fs.writeFileSync(`${call}/${file}`, words.map((word) => `${word}\0`).join(""));
   write("variables", Object.entries(variables).map((variable) => variable.join("=")));
-  write("words", [process.cwd(), process.execPath, ...process.execArgv, process.argv[1]]);
+  // Newer versions repeat NODE_OPTIONS among the arguments.
+  const options = process.execArgv.filter((word) => !word.endsWith("/record_node.cjs"));
+  write("words", [process.cwd(), process.execPath, ...options, process.argv[1]]);
   process.exit(0);
 }

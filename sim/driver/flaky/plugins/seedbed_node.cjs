@@ -5,6 +5,7 @@
 // how the chosen one ended. If Seedbed names none, it reports the list of the tests that have run.
 "use strict";
 
+const { createHook } = require("node:async_hooks");
 const { existsSync, readFileSync, writeFileSync } = require("node:fs");
 const { basename } = require("node:path");
 const { inspect } = require("node:util");
@@ -23,6 +24,15 @@ function askForTest() {
 /** @type {Result[][]} By depth: the results whose parents have yet to end. */
 const ended = [[]];
 let hasSummary = false;
+
+/** The first resource of a test that waits for a timer, a thread or a socket. */
+let activity = "none";
+const OF_ONE_THREAD = ["Immediate", "Microtask", "PROMISE", "Test", "TickObject"];
+const resourceWatch = createHook({
+  init(_id, type) {
+    if (activity === "none" && !OF_ONE_THREAD.includes(type)) activity = type;
+  },
+});
 
 /** The tests among `results`. Subtests exist only while their test runs, and so are part of it.
  * @param {Result[]} results
@@ -79,13 +89,13 @@ function reportOf(id) {
   const error = test.suites.map(ownError).find(Boolean) ?? firstError(test.result);
   if (error) {
     writeFileSync(1, `${test.name}\n${inspect(error.cause ?? error)}\n`);
-    return { outcome: "failed", test: test.name, ...describeError(error) };
+    return { outcome: "failed", test: test.name, activity, ...describeError(error) };
   }
   // A namesake has failed.
   if (tests.some((other) => other.result.error && other.result.name === test.result.name)) {
     process.exitCode = 0;
   }
-  return { outcome: test.result.isSkipped ? "skipped" : "passed" };
+  return { outcome: test.result.isSkipped ? "skipped" : "passed", activity };
 }
 
 module.exports = async function* reporter(events) {
@@ -105,7 +115,12 @@ module.exports = async function* reporter(events) {
 if (require("node:worker_threads").isMainThread) {
   // A process that a test forks must not inherit this plugin.
   process.execArgv = process.execArgv.filter((word) => !word.endsWith(__filename));
-  require("node:test").beforeEach(() => void askForTest());
+  require("node:test").beforeEach(() => {
+    askForTest();
+    resourceWatch.enable();
+  });
+  // At that event, node:test sets a timer of its own.
+  process.prependListener("beforeExit", () => resourceWatch.disable());
   process.on("exit", () => {
     if (hasSummary) writeFileSync(REPORT_FILE, JSON.stringify(reportOf(askForTest())));
   });

@@ -60,6 +60,7 @@ class OneTest:
         # The items of each function, before any plugin shuffles or deselects them.
         self.cases: dict[str, list[pytest.Item]] = collections.defaultdict(list)
         self.result = {"outcome": "absent"}
+        self.failed_report: pytest.TestReport | None = None
         self.failure_text = ""
         self.status: int | None = None
 
@@ -120,7 +121,7 @@ class OneTest:
             self.leave()
 
     # This sees each attempt after xfail has had its say, and before any plugin decides to retry.
-    @pytest.hookimpl(hookwrapper=True, tryfirst=True)
+    @pytest.hookimpl(hookwrapper=True)
     def pytest_runtest_makereport(self, item: pytest.Item,
                                   call: pytest.CallInfo[None]) -> Generator[None, Any, None]:
         report = (yield).get_result()
@@ -130,6 +131,8 @@ class OneTest:
                 self.result.update(describe_exception(call.excinfo.value, file_of(item)))
 
     def pytest_runtest_logreport(self, report: pytest.TestReport) -> None:
+        if report is self.failed_report and report.skipped:  # a later hook has excused it
+            self.failure_text = ""
         if self.failure_text:
             return
         if report.failed:
@@ -138,6 +141,7 @@ class OneTest:
             self.result = {"outcome": "skipped" if report.skipped else "passed"}
 
     def note_failure(self, report: pytest.TestReport) -> None:
+        self.failed_report = report
         self.result = {"outcome": "failed", "test": without_parameters(report.nodeid)}
         captured = "".join(f"--- {title} ---\n{text}\n" for title, text in report.sections)
         self.failure_text = f"{captured}{report.longreprtext}\nFAILED {report.nodeid}"

@@ -104,7 +104,14 @@ void SuiteJob::run_tests(const std::vector<const SuiteTest*>& tests, uint64_t se
   }
 }
 
-void SuiteJob::explain(uint64_t seed, const std::string& reproducer, const DriverContext& context) {
+bool SuiteJob::passes_without_stalls(uint64_t seed) const {
+  Scenario calm = scenario_;
+  set_field(calm, "options.supervision.stall_percent=0");
+  return Runner().run(calm, seed).verdict == Verdict::kPass;
+}
+
+void SuiteJob::explain(uint64_t seed, bool has_passed, const std::string& reproducer,
+                       const DriverContext& context) {
   search_.hunt.first_seed = seed;
   search_.hunt.seeds = 1;
   search_.record = reproducer;
@@ -114,12 +121,16 @@ void SuiteJob::explain(uint64_t seed, const std::string& reproducer, const Drive
   const CommandResult report = search_for_failure(scenario_, search_, silent);
   const ObservedRun none;
   const ObservedRun& run = report.run ? *report.run : none;
+  // Only a shrunk run shows by its stalls that the failure needs them.
+  const bool can_pass = has_passed || report.kind == FailureKind::kRace ||
+                        (!run.stalls.empty() && (report.is_shrunk || passes_without_stalls(seed)));
   parent_.send(
       to_message({{"outcome", static_cast<int>(report.outcome)},
                   {"kind", static_cast<int>(report.kind.value_or(FailureKind::kUndecided))},
+                  {"can_pass", can_pass},
                   {"evidence", report.evidence},
                   {"shortest_stall_us", report.shortest_stall_us},
-                  {"stalls", run.stalls},
+                  {"stalls", can_pass ? run.stalls : none.stalls},
                   {"notes", report.notes},
                   {"refused_calls", join_with(run.refused_calls(), ", ")},
                   {"reached_time_limit", run.result.diagnosis.cause == Cause::kTimeLimit},
@@ -131,6 +142,7 @@ void apply_explanation(const std::string& text, TestRecord& record, TestFailure&
   const WorkerJson json = WorkerJson::parse(text);
   const auto text_of = [&](const char* field) { return json.at(field).get<std::string>(); };
   failure.kind = static_cast<FailureKind>(json.at("kind").get<int>());
+  failure.can_pass = json.at("can_pass").get<bool>();
   failure.evidence = text_of("evidence");
   failure.shortest_stall_us = json.at("shortest_stall_us").get<uint64_t>();
   failure.stalls = json.at("stalls").get<std::vector<std::string>>();

@@ -37,12 +37,15 @@ class SuiteJob {
   // and then one for each, in order.
   void run_tests(const std::vector<const SuiteTest*>& tests, uint64_t seed) const;
   // Shrinks the run of that failing seed into the file `reproducer`, and sends one message.
-  void explain(uint64_t seed, const std::string& reproducer, const DriverContext& context);
+  // `has_passed` says whether any seed of the test has.
+  void explain(uint64_t seed, bool has_passed, const std::string& reproducer,
+               const DriverContext& context);
 
  private:
   void send(const SeedReport& report) const;
   bool is_compared(uint64_t seed) const;
   SeedReport run_without_snapshot(Runner& runner, const Scenario& scenario, uint64_t seed) const;
+  bool passes_without_stalls(uint64_t seed) const;
 
   int max_stall_ms_;
   const SuitePlan& plan_;

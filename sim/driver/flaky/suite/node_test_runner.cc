@@ -15,12 +15,16 @@ namespace {
 // Whether a script of a package runs `node --test` shows only when it runs.
 bool is_node_test(const SuiteRequest& request) {
   const CommandWords& words = request.command;
-  const std::string path = program_of(request);
-  if (std::ranges::count(words, "--test") > 0) return binary_contains(path, "NODE_TEST_CONTEXT");
+  const bool has_flag = std::ranges::count(words, "--test") > 0;
   std::string line;
-  std::getline(std::ifstream(path), line);
-  return line.starts_with("#!") && line.ends_with("node") && words.size() > 1 &&
-         (words[1] == "test" || words[1] == "t" || words[1] == "run");
+  std::getline(std::ifstream(program_of(request)), line);
+  if (line.starts_with("#!") && line.ends_with("node")) {
+    return has_flag ||
+           (words.size() > 1 && (words[1] == "test" || words[1] == "t" || words[1] == "run"));
+  }
+  // Node.js answers "v20.11.0", also behind a version manager. Cargo has such a flag too.
+  return has_flag &&
+         answer_to_version({.launcher = request.launcher, .command = {words[0]}}).starts_with('v');
 }
 
 std::vector<TestBinary> files_of_node_tests(const SuiteRequest& request) {

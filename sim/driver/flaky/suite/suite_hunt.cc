@@ -191,8 +191,8 @@ class SuiteHunt {
     for (size_t next = 0; !context_.interrupted() && (next < failing.size() || !jobs_.empty());) {
       for (; next < failing.size() && jobs_.size() < plan_.search.hunt.workers; ++next)
         start_explanation(*failing[next].first, *failing[next].second);
-      progress_->show(
-          fmt::format("[{}/{} failures] shrinking", next - jobs_.size(), failing.size()));
+      progress_->show(fmt::format("[{}/{} failures] {}", next - jobs_.size(), failing.size(),
+                                  plan_.search.shrinks ? "shrinking" : "repeating"));
       const auto job = wait_for_job();
       if (job == jobs_.end()) continue;
       if (const auto text = job->process.socket().receive())
@@ -320,7 +320,8 @@ class SuiteHunt {
     const SuiteTest& test = entry.record.test;
     const auto explain = [&](const MessageSocket& parent) {
       SuiteJob(test, failure.max_stall_ms, plan_, parent)
-          .explain(failure.lowest.seed, plan_.folder / reproducer_name_of(test, failure), context_);
+          .explain(failure.lowest.seed, entry.record.passes > 0,
+                   plan_.folder / reproducer_name_of(test, failure), context_);
     };
     jobs_.emplace_back(std::deque<Run>{{&entry, failure.lowest.seed}}, explain).explained =
         &failure;

@@ -38,6 +38,7 @@ struct TestFailure {
   // The other fields describe the lowest seed, shrunk.
   bool is_explained = false;
   bool is_doubtful = false;  // Seedbed itself may be the cause
+  bool can_pass = false;     // the test has passed in another seed or schedule
   FailureKind kind = FailureKind::kUndecided;
   std::string evidence;
   uint64_t shortest_stall_us = 0;  // 0 if it is unknown
@@ -51,9 +52,7 @@ struct TestRecord {
   TestStatus status() const {
     if (difference) return TestStatus::kNondeterministic;
     if (!std::ranges::all_of(failures, &TestFailure::is_doubtful)) {
-      const bool can_pass = passes > 0 || std::ranges::any_of(failures, [](const TestFailure& one) {
-                              return one.kind == FailureKind::kRace || !one.stalls.empty();
-                            });
+      const bool can_pass = passes > 0 || std::ranges::any_of(failures, &TestFailure::can_pass);
       return can_pass ? TestStatus::kFlaky : TestStatus::kAlwaysFails;
     }
     if (gap || !failures.empty() || !test.listing_error.empty()) return TestStatus::kInconclusive;
