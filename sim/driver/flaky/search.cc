@@ -205,8 +205,9 @@ class FailureSearch {
       return std::nullopt;
     }
     if (!shrunk.complete) {
-      report_.notes.push_back(fmt::format("Shrinking ended early, after {} (--shrink-time).",
-                                          count_text(shrunk.runs, "run")));
+      report_.notes.push_back(fmt::format("Shrinking ended early, after {}{}.",
+                                          count_text(shrunk.runs, "run"),
+                                          context_.interrupted() ? "" : " (--shrink-time)"));
     }
     if (choices_at(shrunk.best, kStallEvent) > 0)
       shorten_stalls(shrunk.best, time.length - shrunk.spent);

@@ -170,6 +170,7 @@ class MavenSuite(SuiteCase):
             <build><testSourceDirectory>.</testSourceDirectory><plugins><plugin>
               <artifactId>maven-surefire-plugin</artifactId><version>3.5.2</version>
               <configuration><argLine>-Da=1</argLine><rerunFailingTestsCount>2</rerunFailingTestsCount>
+                <jvm>${{java.home}}/bin/java</jvm>
                 <systemPropertyVariables><b>2</b></systemPropertyVariables></configuration>
             </plugin></plugins></build></project>""")
         self.write("ShopTest.java", source + """

@@ -13,21 +13,42 @@ import java.util.Properties;
 import javax.tools.ToolProvider;
 
 /**
- * Runs before each JVM that Maven's Surefire starts, outside of the simulation. It writes down a
- * command of SeedbedSuite with the same options and settings, as CallRecorder expects it, and takes
- * the tests out of Surefire's own settings.
+ * An agent for each JVM of a native build. In one that Maven's Surefire has started, it writes down
+ * a command of SeedbedSuite with the same options and settings, as CallRecorder expects it, and
+ * takes the tests out of Surefire's own settings.
  *
- * <p>Arguments: the folder of the call, a folder for files that the command needs, and Surefire's
- * command. That ends with a folder, the name of a dump, and two files of properties in the folder.
- * Before Surefire 2.20, it ends with the whole paths of those two files.
+ * <p>Surefire's command ends with a folder, the name of a dump, and two files of properties in the
+ * folder. Before Surefire 2.20, it ends with the whole paths of those two files.
  */
 public final class SeedbedRecorder {
+  private static final String BOOTER = "(?s).*(surefirebooter[^/]*\\.jar|\\.ForkedBooter)( .*)?";
+
   private SeedbedRecorder() {}
 
-  public static void main(String[] arguments) throws IOException {
-    Path call = Paths.get(arguments[0]);
-    Path kept = Paths.get(arguments[1]);
-    List<String> command = Arrays.asList(arguments).subList(2, arguments.length);
+  /** The file `kept` in the folder `calls` names a folder for the files that the command needs. */
+  public static void premain(String calls) throws IOException {
+    if (!System.getProperty("sun.java.command", "").matches(BOOTER)) {
+      return;
+    }
+    List<String> command = Arrays.asList(read(Paths.get("/proc/self/cmdline")).split("\0"));
+    if (command.stream().noneMatch(word -> word.matches(BOOTER))) {
+      refuse("the class path, but pom.xml sets useModulePath");
+    }
+    Path call = Files.createTempDirectory(Paths.get(calls), "call-");
+    Path kept = Files.createTempDirectory(Paths.get(read(Paths.get(calls, "kept"))), "binary-");
+    write(call.resolve("variables"), variablesWithoutAgent());
+    record(command, call, kept);
+  }
+
+  private static List<String> variablesWithoutAgent() {
+    List<String> variables = new ArrayList<>();
+    System.getenv().forEach((name, value) -> variables.add(name + "=" + value));
+    variables.replaceAll(text -> text.replaceAll(" ?\"-javaagent:[^\"]*/recorder.jar=[^\"]*\"", ""));
+    variables.remove("JAVA_TOOL_OPTIONS=");
+    return variables;
+  }
+
+  private static void record(List<String> command, Path call, Path kept) throws IOException {
     // The tail follows the jar or the class of Surefire's booter.
     int tail = command.size() - (new File(command.get(command.size() - 1)).isAbsolute() ? 2 : 4);
     Path folder = Paths.get(command.get(tail));
@@ -56,8 +77,8 @@ public final class SeedbedRecorder {
     List<String> words = new ArrayList<>();
     words.add(System.getProperty("user.dir"));
     words.addAll(command.subList(0, command.get(tail - 2).equals("-jar") ? tail - 2 : tail - 1));
-    words.addAll(Arrays.asList("-cp", joined, adapter, kept + "/surefire.properties", ""));
-    Files.write(call.resolve("words"), String.join("\0", words).getBytes(StandardCharsets.UTF_8));
+    words.addAll(Arrays.asList("-cp", joined, adapter, kept + "/surefire.properties"));
+    write(call.resolve("words"), words);
 
     settings.keySet().removeIf(key -> key.toString().matches("tc\\.\\d+|forkTestSet"));
     settings.setProperty("preferTestsFromInStream", "false");
@@ -71,9 +92,21 @@ public final class SeedbedRecorder {
       return "SeedbedPlatform";
     }
     if (!provider.endsWith(".JUnit4Provider") && !provider.endsWith(".JUnitCoreProvider")) {
-      System.err.println("seedbed: --suite needs JUnit 4 or later, but Surefire uses " + provider);
-      System.exit(1);
+      refuse("JUnit 4 or later, but Surefire uses " + provider);
     }
     return "SeedbedJUnit4";
+  }
+
+  private static void refuse(String need) {
+    System.err.println("seedbed: --suite needs " + need);
+    System.exit(1);
+  }
+
+  private static String read(Path file) throws IOException {
+    return new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
+  }
+
+  private static void write(Path file, List<String> words) throws IOException {
+    Files.write(file, (String.join("\0", words) + "\0").getBytes(StandardCharsets.UTF_8));
   }
 }

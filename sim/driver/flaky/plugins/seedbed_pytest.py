@@ -56,7 +56,7 @@ def file_of(item: pytest.Item) -> str:
 class OneTest:
     def __init__(self) -> None:
         self.report_file = os.open(REPORT_FILE, os.O_WRONLY)
-        self.uncollected: list[dict[str, object]] = []
+        self.uncollected: dict[str, dict[str, object]] = {}  # --doctest-modules has each file twice
         # The items of each function, before any plugin shuffles or deselects them.
         self.cases: dict[str, list[pytest.Item]] = collections.defaultdict(list)
         self.result = {"outcome": "absent"}
@@ -76,14 +76,14 @@ class OneTest:
 
     def pytest_collectreport(self, report: pytest.CollectReport) -> None:
         if not report.passed:
-            self.uncollected.append({
+            self.uncollected[report.nodeid] = {
                 "group": report.nodeid, "name": "(all tests)", "skipped": report.skipped,
-                "error": report.longreprtext if report.failed else ""})
+                "error": report.longreprtext if report.failed else ""}
 
     def list_tests(self, items: list[pytest.Item]) -> list[dict[str, object]]:
         suffixes = {id(item): f" #{position}" for name, cases in self.cases.items()
                     for position, item in enumerate(cases) if item.nodeid != name}
-        return self.uncollected + [
+        return list(self.uncollected.values()) + [
             {"group": os.path.relpath(file_of(item)), "name": item.nodeid.partition("::")[2],
              "id": item.nodeid + suffixes.get(id(item), "")} for item in items]
 

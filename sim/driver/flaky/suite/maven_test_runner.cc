@@ -1,29 +1,24 @@
 // JUnit through Maven. Maven builds natively, and its plugin Surefire starts a JVM for the tests.
-// The parameter `jvm` replaces that by a script, which notes the class path, the options and the
+// JAVA_TOOL_OPTIONS loads an agent into it, which notes the class path, the options and the
 // selected classes. See plugins/SeedbedRecorder.java, and the documentation of `surefire:test`.
 #include <fmt/format.h>
 
 #include <set>
 
-#include "sim/driver/files/shell_words.h"
 #include "sim/driver/flaky/suite/listing.h"
 #include "sim/driver/flaky/suite/native_commands.h"
 
 namespace seedbed {
 namespace {
 
-// Surefire derives JAVA_HOME from the path of this script, so `home` has the user's value.
-constexpr std::string_view kJavaOfSurefire = R"sh(set -e
-java=$(readlink -f "$(command -v "${home:+$home/bin/}java")")
-export JAVA_HOME="${java%/bin/java}"
-calls=${0%/bin/java}
-if [ $# -ge 3 ]; then
-  call=$(mktemp -d "$calls/call-XXXXXX")
-  env -0 >"$call/variables"
-  "${java%/*}/javac" -d "$call" "$calls/SeedbedRecorder.java" "$calls/SeedbedSuite.java"
-  "$java" -cp "$call" SeedbedRecorder "$call" "$(mktemp -d "$kept/binary-XXXXXX")" "$java" "$@"
-fi
-exec "$java" "$@"
+// The tests may run in an older JVM than Maven does. Only the compiler of Java 8 lacks --release.
+constexpr std::string_view kBuildOfAgent = R"sh(set -e
+cd "${0%/*}"
+tools=${JAVA_HOME:+$JAVA_HOME/bin/}
+sources='SeedbedRecorder.java SeedbedSuite.java'
+"${tools}javac" --release 8 $sources 2>/dev/null || "${tools}javac" $sources
+echo 'Premain-Class: SeedbedRecorder' >manifest
+"${tools}jar" cfm recorder.jar manifest *.class
 )sh";
 
 bool is_maven(const SuiteRequest& request) {
@@ -33,21 +28,24 @@ bool is_maven(const SuiteRequest& request) {
 std::vector<TestBinary> build_maven_tests(const SuiteRequest& request) {
   const CallRecorder recorder(request.folder, /*copies_binaries=*/false);
   for (const auto& [name, text] : native_plugins()) recorder.add_file(name, text);
-  const std::string java = recorder.add_file(
-      "bin/java",
-      fmt::format("#!/bin/sh\nkept={}\nhome={}\n{}", shell_word(request.folder.string()),
-                  shell_word(variable_of(request, "JAVA_HOME")), kJavaOfSurefire));
+  recorder.add_file("kept", request.folder.string());
+  const std::filesystem::path script = recorder.add_file("build_agent", kBuildOfAgent);
+  CallRecorder::run(joined_words({request.launcher, {"sh", script}}));
+  const std::string others = variable_of(request, "JAVA_TOOL_OPTIONS");
+  const std::string options =
+      fmt::format("JAVA_TOOL_OPTIONS={0}{1}\"-javaagent:{2}/recorder.jar={2}\"", others,
+                  others.empty() ? "" : " ", script.parent_path().string());
   // No test runs in this build, so it has no coverage either.
   CallRecorder::run(joined_words(
-      {request.launcher,
+      {with_variables(request.launcher, {options}),
        request.command,
-       {"--batch-mode", "-Djvm=" + java, "-DforkCount=1", "-DreuseForks=true",
-        "-Dsurefire.useModulePath=false", "-Dfailsafe.useModulePath=false", "-DfailIfNoTests=false",
+       {"--batch-mode", "-DforkCount=1", "-DreuseForks=true", "-Dsurefire.useModulePath=false",
+        "-Dfailsafe.useModulePath=false", "-DfailIfNoTests=false",
         "-Dsurefire.failIfNoSpecifiedTests=false", "-Djacoco.skip=true"}}));
   if (recorder.calls().empty()) {
     throw ConfigError(
-        "--suite: the command selects no test, or pom.xml keeps Surefire from starting Seedbed's "
-        "JVM: it must set neither `jvm` nor a `forkCount` of 0");
+        "--suite: Surefire has started no JVM: the command selects no test, or a pom sets "
+        "`forkCount` to 0");
   }
   return recorder.calls();
 }
