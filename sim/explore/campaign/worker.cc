@@ -98,7 +98,7 @@ class Jobs {
         explorers_(options.scenarios.size()) {}
 
   // Announces the job, runs it and reports. False if the parent no longer listens.
-  bool run(uint64_t number) {
+  bool run(uint64_t number, SharedState& shared) {
     const Job job = job_of(options_, number);
     const bool guided = options_.explorer != Strategy::kUniform;
     explore::Report report;
@@ -116,6 +116,10 @@ class Jobs {
     const std::chrono::nanoseconds total = std::max(own_tree_processor_time(), reported_time_);
     report.set_core_ns(static_cast<uint64_t>((total - reported_time_).count()));
     reported_time_ = total;
+    // The parent would do the same, but only when the next run has begun.
+    if (options_.until_bug && !report.expected_verdict() &&
+        report.verdict() == static_cast<uint32_t>(Verdict::kViolation))
+      shared.stop.store(true);
     return send(pipe_, report);
   }
 
@@ -265,7 +269,7 @@ void work_until_done(const CampaignOptions& options, SharedState& shared, int pi
     const Job job = job_of(options, number);
     if (was_run_before(options, job)) continue;
     forget_output();
-    if (!worker.run(number)) return;
+    if (!worker.run(number, shared)) return;
   }
 }
 

@@ -3,8 +3,10 @@
 #include <sys/syscall.h>
 
 #include <csignal>
+#include <set>
 #include <utility>
 
+#include "sim/guest/code/emulation.h"
 #include "sim/guest/kernel.h"
 #include "sim/guest/signals.h"
 
@@ -17,11 +19,6 @@ bool reads_clock(const SystemCall& call) {
 #endif
   return call.number == SYS_clock_gettime || call.number == SYS_gettimeofday ||
          call.number == SYS_times || call.number == SYS_getrusage;
-}
-
-bool is_before_call(const Tracee& tracee) {
-  const std::string_view call = arch::call_instruction();
-  return tracee.read_available(tracee.registers().instruction_pointer(), call.size()) == call;
 }
 
 }  // namespace
@@ -66,9 +63,16 @@ std::optional<Stop> Readings::count_gaps(const std::function<std::optional<Stop>
   GapCount count;
   size_t last_gap = 0;
   std::optional<Stop> stop;
-  while (count.steps < max_steps && count.readings < GapCount::kEnoughReadings && !stop &&
-         !is_before_call(thread_.tracee)) {
-    stop = take_step();
+  std::set<Address> executed_pages;
+  while (count.steps < max_steps && count.readings < GapCount::kEnoughReadings && !stop) {
+    const Address next = thread_.tracee.registers().instruction_pointer();
+    const std::string code = thread_.tracee.read_available(next, kMaxInstructionBytes);
+    if (code.starts_with(arch::call_instruction())) break;
+    // Only the processor knows whether a page may be executed, and heeds the debug registers.
+    const bool needs_processor =
+        executed_pages.insert(next / kPageBytes).second || !thread_.spin_watch.addresses.empty();
+    if (needs_processor || !emulate(decode_for_emulation(code, next), thread_.tracee))
+      stop = take_step();
     ++count.steps;
     last_gap = are_new() ? 0 : last_gap + 1;
     count.readings = static_cast<size_t>(seen_);

@@ -18,7 +18,8 @@ class Readings {
   // Make it before the thread executes anything.
   Readings(Kernel& kernel, Thread& thread);
 
-  // If a count of instructions is due, makes it with `take_step`. Returns the stop that ends it.
+  // If a count of instructions is due, makes it, with `take_step` for those that it cannot
+  // emulate. Returns the stop that ends it.
   std::optional<Stop> count_gaps(const std::function<std::optional<Stop>()>& take_step);
   // True if the thread, which may be running, has read the clock since the last call.
   bool are_new();
