@@ -106,6 +106,16 @@ bool is_go_test_function(std::string_view name) {
                                 name.starts_with("Fuzz") || name.starts_with("Benchmark"));
 }
 
+// The package `testing`, and what it calls for the name of each test, selected or not. A stall
+// within one of the others shows nothing that a stall at its call would not.
+bool is_of_go_test_runner(std::string_view name) {
+  constexpr std::string_view kPrefixes[] = {
+      "testing.",     "testing/internal/",           "regexp.", "sync.(*Pool).", "sync.runtime_",
+      "sync/atomic.", "internal/sync.(*HashTrieMap["};
+  return name == "main.main" ||
+         std::ranges::any_of(kPrefixes, [&](auto prefix) { return name.starts_with(prefix); });
+}
+
 // Go 1.23 has replaced startTimer by newTimer.
 constexpr std::string_view kGoFunctionsOfConcurrency[] = {"testing.(*T).Parallel", "time.Sleep",
                                                           "time.newTimer", "time.startTimer"};
@@ -120,7 +130,7 @@ void add_go_tests_to(CodeTable& table, Binary& binary) {
   std::set<uint32_t> signs;
   for (const GoFunction& function : binary.go().functions()) {
     const std::string_view name = binary.go().name_of(function);
-    const bool is_runner = name.starts_with("testing.") || name == "main.main";
+    const bool is_runner = is_of_go_test_runner(name);
     const bool is_sign = std::ranges::count(kGoFunctionsOfConcurrency, name) > 0;
     if (!is_runner && !is_sign && !is_go_test_function(name)) continue;
     const std::optional<uint64_t> offset = binary.file.offset_of_code(function);

@@ -39,7 +39,7 @@ struct CodeTable {
   // in order. Until it reaches one, its own code has a single goroutine. Empty for any other file.
   std::vector<uint32_t> concurrency_starts;
   // These are for a test binary of Go, and in order.
-  std::vector<code::AddressRange> test_runner;  // the offsets of the package `testing`
+  std::vector<code::AddressRange> test_runner;  // the offsets of the runner's functions
   // The indices of the sites at the `go` statements of other packages, and at the tests' entries.
   std::vector<uint32_t> test_starts;
   // Those of the same `go` statements, and of the entries of the functions that set a timer or
