@@ -25,7 +25,8 @@ struct ProgramRules {
   bool places_mappings = false;        // Seedbed chooses their addresses instead of Linux
   bool has_urgent_data = false;        // of TCP
   bool has_mincore = false;
-  bool has_asynchronous_io = false;  // io_setup(2) and its family
+  bool charges_for_unix_datagrams = false;  // each takes more of its buffer than its bytes
+  bool has_asynchronous_io = false;         // io_setup(2) and its family
   bool knows_names_in_proc = false;  // a name that no Linux has is absent, and not unsupported
   bool hides_landlock = false;       // its absence is not reported as an unsupported call
 
@@ -95,6 +96,7 @@ inline constexpr ProgramRules kThirdRules = [] {
   rules.spaces_queries = true;
   rules.cuts_power_of_stopped = true;
   rules.has_asynchronous_io = true;
+  rules.charges_for_unix_datagrams = true;
   rules.knows_names_in_proc = true;
   rules.stalls_await_go_test = true;
   rules.newest_python = 15;

@@ -20,7 +20,7 @@ class MessageQueue {
   bool empty() const { return messages_.empty(); }
   size_t bytes() const { return bytes_; }
   // What the messages count against the size of the buffer. An empty one takes room too.
-  size_t cost() const { return bytes_ + messages_.size(); }
+  size_t cost(size_t overhead = 1) const { return bytes_ + overhead * messages_.size(); }
   size_t first_size() const { return empty() ? 0 : messages_.front().bytes.size(); }
   // The bytes before the first message with other credentials.
   size_t bytes_of_first_sender() const;

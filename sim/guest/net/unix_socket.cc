@@ -16,11 +16,13 @@ namespace {
 
 // The default of wmem_default.
 constexpr int kUnixBufferBytes = 208 << 10;
+// Linux also counts its own structures for each datagram, which take at least this much.
+constexpr size_t kOverheadOfDatagram = 576;
 
 class UnixSocket final : public Socket, public std::enable_shared_from_this<UnixSocket> {
  public:
-  UnixSocket(std::shared_ptr<NetworkStack> stack, int type)
-      : Socket({AF_UNIX, type}), stack_(std::move(stack)) {
+  UnixSocket(std::shared_ptr<NetworkStack> stack, int type, bool has_overhead)
+      : Socket({AF_UNIX, type}), stack_(std::move(stack)), has_overhead_(has_overhead) {
     options.send_buffer = options.receive_buffer = kUnixBufferBytes;
   }
   ~UnixSocket() override {
@@ -61,7 +63,7 @@ class UnixSocket final : public Socket, public std::enable_shared_from_this<Unix
     if (!target->backlog_ || target->reading_ended_) return -ECONNREFUSED;
     if (peer_address_ || backlog_) return backlog_ ? -EINVAL : -EISCONN;
     if (target->accept_queue_.size() > target->backlog_) return -EAGAIN;
-    const auto accepted = std::make_shared<UnixSocket>(stack_, kind.type);
+    const auto accepted = std::make_shared<UnixSocket>(stack_, kind.type, has_overhead_);
     accepted->owner = target->owner;
     accepted->options.pass_credentials = target->options.pass_credentials;
     accepted->address_ = target->address_;
@@ -110,8 +112,8 @@ class UnixSocket final : public Socket, public std::enable_shared_from_this<Unix
     const bool is_stream = kind.type == SOCK_STREAM;
     if (is_stream && bytes.empty()) return 0;
     if (!is_stream && bytes.size() > capacity) return -EMSGSIZE;
-    if (target->inbox_.cost() >= capacity) return -EAGAIN;
-    if (is_stream) bytes = bytes.substr(0, capacity - target->inbox_.cost());
+    if (target->used_room() >= capacity) return -EAGAIN;
+    if (is_stream) bytes = bytes.substr(0, capacity - target->used_room());
     Message message{std::string(bytes), {.rights = envelope.rights, .sender = envelope.sender}};
     if (!address_.path.empty()) message.envelope.address = address_;
     target->inbox_.push(std::move(message));
@@ -161,6 +163,10 @@ class UnixSocket final : public Socket, public std::enable_shared_from_this<Unix
   // A stream reports a reset only to a reader, and only after the queued bytes.
   bool reports_error_first() const { return error_ != 0 && kind.type == SOCK_SEQPACKET; }
 
+  size_t used_room() const {
+    return has_overhead_ ? inbox_.cost(kOverheadOfDatagram) : inbox_.cost();
+  }
+
   void wake() {
     ++wakeups_;
     notify_watchers();
@@ -168,7 +174,7 @@ class UnixSocket final : public Socket, public std::enable_shared_from_this<Unix
 
   bool is_writable() const {
     const std::shared_ptr<UnixSocket> peer = peer_.lock();
-    return peer == nullptr || peer->inbox_.cost() < static_cast<size_t>(options.send_buffer);
+    return peer == nullptr || peer->used_room() < static_cast<size_t>(options.send_buffer);
   }
 
   void end_directions(bool reading, bool writing) {
@@ -190,6 +196,7 @@ class UnixSocket final : public Socket, public std::enable_shared_from_this<Unix
   }
 
   std::shared_ptr<NetworkStack> stack_;
+  bool has_overhead_;
   SocketAddress address_{AF_UNIX};  // an accepted socket has that of its listener
   bool is_bound_ = false;           // the stack has this socket under address_.key
 
@@ -210,8 +217,10 @@ class UnixSocket final : public Socket, public std::enable_shared_from_this<Unix
 
 }  // namespace
 
-std::shared_ptr<Socket> open_unix_socket(std::shared_ptr<NetworkStack> stack, int type) {
-  return std::make_shared<UnixSocket>(std::move(stack), type);
+std::shared_ptr<Socket> open_unix_socket(std::shared_ptr<NetworkStack> stack, int type,
+                                         bool charges_for_datagrams) {
+  return std::make_shared<UnixSocket>(std::move(stack), type,
+                                      charges_for_datagrams && type != SOCK_STREAM);
 }
 
 void join_unix_sockets(Socket& first, Socket& second) {

@@ -76,6 +76,17 @@ class OneRun(Case):
         self.exec("--set", "options.supervision.rules=SECOND", "./io", "file", code=77)
         self.assertIn(subprocess.run(["./io", "file"], cwd=self.folder).returncode, (0, 77))
 
+    def test_a_few_hundred_short_datagrams_fill_a_unix_socket(self):
+        self.write("a.py", """import socket
+one, other = socket.socketpair(type=socket.SOCK_DGRAM | socket.SOCK_NONBLOCK)
+try:
+    for sent in range(9999): one.send(b'short')
+except BlockingIOError: pass
+print(sent)""")
+        self.assertIn(int(self.exec("/usr/bin/python3", "a.py").stdout), range(278, 400))
+        self.assertEqual(self.exec("--set", "options.supervision.rules=SECOND", "/usr/bin/python3",
+                                   "a.py").stdout, "9998\n")
+
     def test_a_signal_adds_128(self):
         self.exec("sh", "-c", "kill -TERM $$", code=143)
 
