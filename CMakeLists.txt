@@ -18,6 +18,11 @@ list(APPEND CMAKE_MODULE_PATH ${CMAKE_CURRENT_SOURCE_DIR}/tools/dev/cmake)
 include(SeedbedTargets)
 include(SeedbedProtocols)
 
+if(EMSCRIPTEN)  # the simulator of the static site, which tools/dev/play_site builds
+  include(SeedbedWasm)
+  return()
+endif()
+
 find_package(Boost 1.74 REQUIRED CONFIG COMPONENTS context)
 find_package(fmt REQUIRED)
 find_package(nlohmann_json REQUIRED)

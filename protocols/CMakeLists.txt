@@ -2,6 +2,11 @@
 # scenario can name; list.txt lists them.
 file(GLOB folders CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR}
   parts/*/CMakeLists.txt */CMakeLists.txt)
+if(EMSCRIPTEN)  # other systems need processes, or libsodium
+  list(JOIN SEEDBED_PROTOCOLS "|" systems)
+  list(FILTER folders INCLUDE REGEX "^(parts|${systems})/")
+  list(REMOVE_ITEM folders parts/crypto/CMakeLists.txt)
+endif()
 foreach(folder IN LISTS folders)
   cmake_path(GET folder PARENT_PATH folder)
   add_subdirectory(${folder})

@@ -1,5 +1,6 @@
 #include "protocols/calvin/client.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "protocols/calvin/calvin.pb.h"
@@ -18,6 +19,14 @@ CalvinClient::CalvinClient(Env& env, Layout layout, Duration timeout)
       layout_(std::move(layout)),
       timeout_(timeout),
       replica_(env.random(kReplica, layout_.members(Partition{0}).size())) {}
+
+void CalvinClient::ask_first(NodeId server, uint64_t) {
+  for (uint32_t partition = 0; partition < layout_.partitions(); ++partition) {
+    const std::vector<NodeId>& members = layout_.members(Partition{partition});
+    const auto found = std::ranges::find(members, server);
+    if (found != members.end()) replica_ = static_cast<size_t>(found - members.begin());
+  }
+}
 
 Response CalvinClient::attempt(const Operation& what, uint64_t operation) {
   constexpr size_t kServersAsked = 3;

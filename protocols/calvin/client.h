@@ -16,6 +16,7 @@ class CalvinClient final : public Client {
 
   Response attempt(const Operation& what, uint64_t operation) override;
   bool retries_are_safe() const override { return true; }
+  void ask_first(NodeId server, uint64_t operation) override;
 
  private:
   Env& env_;

@@ -7,6 +7,8 @@
 #include "protocols/calvin/checks/invariants.h"
 #include "protocols/calvin/checks/speculative_answers.h"
 #include "protocols/calvin/client.h"
+#include "protocols/calvin/core/partitioning.h"
+#include "protocols/calvin/procedures/operation.h"
 #include "protocols/calvin/server/server.h"
 #include "protocols/calvin/words.h"
 #include "protocols/raft/raft.pb.h"
@@ -89,6 +91,12 @@ std::unique_ptr<Process> make_process(Env& env, const Setup& setup) {
 std::unique_ptr<Client> make_client(Env& env, const Setup& setup) {
   return std::make_unique<CalvinClient>(env, layout_of(setup),
                                         ms(options_of(setup).request_timeout_ms()));
+}
+
+// A transaction goes to the partition of its first key.
+std::vector<NodeId> entry_servers(const Setup& setup, const Operation& operation) {
+  const Layout layout = layout_of(setup);
+  return layout.members(partition_of(home_key(operation), layout.partitions()));
 }
 
 // Safety holds however many servers fail. Progress needs a majority of each partition's servers.
@@ -279,6 +287,7 @@ ProtocolSpec spec() {
   spec.objects_to = objection_to_numbers;
   spec.make_process = make_process;
   spec.make_client = make_client;
+  spec.entry_servers = entry_servers;
   spec.checks =
       join_checks({checks_of_the_order(), checks_of_workloads(spec.workloads, as_promised),
                    raft::group_checks(groups_of)});

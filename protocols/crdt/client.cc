@@ -27,7 +27,9 @@ ObjectClient::ObjectClient(Env& env, std::vector<NodeId> replicas, wire::Carts c
 
 Response ObjectClient::attempt(const Operation& what, uint64_t operation) {
   // Round robin by operation number, so that a retry goes to the same replica.
-  const NodeId replica = replicas_[(number(env_.self()) + operation) % replicas_.size()];
+  const NodeId replica = chosen_.contains(operation)
+                             ? chosen_.at(operation)
+                             : replicas_[(number(env_.self()) + operation) % replicas_.size()];
   const std::string cart = whole_cart(what.key);
   if (what.function == kRead) {
     const auto answer = read(replica, cart.empty() ? what.key : cart);

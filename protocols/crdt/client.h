@@ -5,6 +5,7 @@
 // merges them, applies the operation, and writes the result with the version that it read.
 #pragma once
 
+#include <map>
 #include <string>
 #include <vector>
 
@@ -21,6 +22,7 @@ class ObjectClient final : public Client {
 
   Response attempt(const Operation& what, uint64_t operation) override;
   bool retries_are_safe() const override { return true; }
+  void ask_first(NodeId server, uint64_t operation) override { chosen_[operation] = server; }
 
  private:
   Result<wire::Read::Response> read(NodeId replica, const std::string& key);
@@ -35,6 +37,7 @@ class ObjectClient final : public Client {
   std::vector<NodeId> replicas_;
   wire::Carts carts_;
   Duration timeout_;
+  std::map<uint64_t, NodeId> chosen_;  // the replicas of ask_first(), by operation
 };
 
 }  // namespace seedbed::crdt

@@ -384,6 +384,7 @@ ProtocolSpec spec() {
     if (!has_final_reads(setup)) return client;
     return std::make_unique<final_reads::ScanningClient>(env, std::move(client));
   };
+  spec.entry_servers = [](const Setup& setup, const Operation&) { return setup.servers; };
   spec.checks = checks();
   spec.guarantees = {
       {Guarantee::kCoherence, {"AsHistorySays", "Coherent", "Causal", "Converged"}, ""},

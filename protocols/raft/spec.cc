@@ -557,6 +557,9 @@ ProtocolSpec spec() {
     if (is_optimistic(setup)) return make_optimistic_client(env, setup, options);
     return std::make_unique<RaftClient>(env, setup.servers, options);
   };
+  spec.entry_servers = [](const Setup& setup, const Operation&) {
+    return is_optimistic(setup) ? std::vector<NodeId>() : setup.servers;
+  };
   spec.checks = checks();
   spec.guarantees = {
       {Guarantee::kCoherence,

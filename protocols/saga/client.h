@@ -21,6 +21,7 @@ class Customer {
   // Blocks. Starts the saga `operation` with `input`, and returns its outcome, or FATE_OPEN after
   // the timeout. With `in_haste`, cancels the saga if it is not decided soon.
   wire::Order::Response settle(uint64_t operation, const std::string& input, bool in_haste);
+  void ask_first(NodeId orchestrator) { leader_.presume_server(orchestrator); }
 
  private:
   Env& env_;
@@ -35,6 +36,7 @@ class SagaClient final : public Client {
 
   Response attempt(const Operation& what, uint64_t operation) override;
   bool retries_are_safe() const override { return true; }
+  void ask_first(NodeId server, uint64_t) override { customer_.ask_first(server); }
 
  private:
   Customer customer_;

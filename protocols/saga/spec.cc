@@ -133,6 +133,9 @@ ProtocolSpec spec() {
     const auto timeout = std::chrono::milliseconds(options_of(setup).request_timeout_ms());
     return std::make_unique<SagaClient>(env, places_for(setup).orchestrators, timeout);
   };
+  spec.entry_servers = [](const Setup& setup, const Operation&) {
+    return is_bank(setup) ? std::vector<NodeId>() : places_for(setup).orchestrators;
+  };
   spec.checks = checks();
   spec.guarantees = {{Guarantee::kCoherence, {"AddsUp", "MoneyTraced", "EachStepOnce"}, ""},
                      {Guarantee::kIsolation, {"Isolated", "Conservation"}, ""},

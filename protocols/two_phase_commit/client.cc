@@ -1,5 +1,6 @@
 #include "protocols/two_phase_commit/client.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "protocols/two_phase_commit/calls.h"
@@ -91,6 +92,11 @@ TwoPhaseCommitClient::TwoPhaseCommitClient(Env& env, Roles roles, Duration timeo
       rules_(rules),
       asked_(env.random(kFirst, coordinators().size())),
       attempts_(uint64_t{number(env.incarnation())} << 32) {}
+
+void TwoPhaseCommitClient::ask_first(NodeId server, uint64_t) {
+  const auto found = std::ranges::find(coordinators(), server);
+  if (found != coordinators().end()) asked_ = static_cast<size_t>(found - coordinators().begin());
+}
 
 Response TwoPhaseCommitClient::attempt(const Operation& what, uint64_t operation) {
   const NodeTime deadline = env_.now() + 2 * timeout_;

@@ -31,6 +31,7 @@ class TwoPhaseCommitClient final : public Client {
 
   Response attempt(const Operation& what, uint64_t operation) override;
   bool retries_are_safe() const override { return false; }
+  void ask_first(NodeId server, uint64_t operation) override;
 
  private:
   const std::vector<NodeId>& coordinators() const { return directory_.roles().coordinators; }

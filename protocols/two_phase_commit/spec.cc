@@ -369,6 +369,9 @@ ProtocolSpec spec() {
     return std::make_unique<TwoPhaseCommitClient>(
         env, roles_for(setup), ms(options_of(setup).request_timeout_ms()), rules_of(setup));
   };
+  spec.entry_servers = [](const Setup& setup, const Operation&) {
+    return roles_for(setup).coordinators;
+  };
   spec.checks = checks();
   spec.guarantees = {{Guarantee::kCoherence, {"AC1", "AC5"}, ""},
                      {Guarantee::kIsolation,

@@ -19,9 +19,8 @@ static_assert(kCauseNames.size() == static_cast<size_t>(Cause::kError) + 1);
 std::string_view to_string(Cause cause) { return kCauseNames.at(static_cast<size_t>(cause)); }
 
 Cause cause_named(std::string_view name) {
-  const auto* const found = std::ranges::find(kCauseNames, name);
-  return found == kCauseNames.end() ? Cause::kCheck
-                                    : static_cast<Cause>(found - kCauseNames.begin());
+  const auto position = std::ranges::find(kCauseNames, name) - kCauseNames.begin();
+  return position == std::ssize(kCauseNames) ? Cause::kCheck : static_cast<Cause>(position);
 }
 
 }  // namespace seedbed

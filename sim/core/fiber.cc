@@ -15,6 +15,10 @@
 #include <new>
 #include <typeinfo>
 
+#if defined(__EMSCRIPTEN__)
+#include "sim/core/wasm/fiber_switch.h"
+#endif
+
 namespace seedbed {
 
 namespace {
@@ -90,7 +94,13 @@ void Fiber::main(transfer_t from) {
   self->resumer_ = from.fctx;
   sanitizers::finish_switch(nullptr, &self->resumer_low_, &self->resumer_bytes_);
   self->run_entry();
+#if defined(__EMSCRIPTEN__)
+  // The browser frees a call stack when its first function returns.
+  self->state_ = State::kFinished;
+  seedbed_leave_fiber(self->resumer_);
+#else
   self->leave_for_ever();
+#endif
 }
 
 void Fiber::run_entry() {

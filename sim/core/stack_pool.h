@@ -29,6 +29,8 @@
 // beyond it is an answer of `prepare()`, because a world that leaks fibers is a finding and not our
 // crash.
 //
+// WebAssembly has no guard pages, and gets another implementation: sim/core/wasm/stack_pool.cc.
+//
 // One thread. The pool lives outside the arena of a run (sim/core/arena/arena.h) and never
 // allocates after it was made, so that a run may use it.
 #pragma once
@@ -48,7 +50,8 @@ inline constexpr size_t kDefaultStackBytes = (sanitizers::kAddress ? 256 : 64) *
 struct StackPoolOptions {
   size_t usable_bytes = kDefaultStackBytes;  // of each stack; rounded up to whole pages
   uint32_t limit = 20'000;                   // stacks that may exist at once
-  uintptr_t base = 0x5300'0000'0000;         // where the range should be; 0: anywhere
+  // Where the range should be; 0: anywhere.
+  uintptr_t base = static_cast<uintptr_t>(0x5300'0000'0000);
 };
 
 class StackPool {

@@ -1,3 +1,12 @@
+# A browser makes no campaigns. It only records runs, and reads and writes their reproducers.
+if(EMSCRIPTEN)
+  file(GLOB_RECURSE others RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} *.cc)
+  list(REMOVE_ITEM others record.cc stored_diagnosis.cc reproducer/reproducer.cc
+    reproducer/roles.cc reproducer/replay/recorded_rules.cc)
+  seedbed_library(explore DEPENDS seedbed::run COLD EXCEPT ${others})
+  return()
+endif()
+
 find_package(SQLite3 REQUIRED)
 seedbed_library(explore DEPENDS seedbed::core seedbed::world seedbed::run seedbed::trace
                                 seedbed::child protobuf::libprotobuf COLD)

@@ -136,6 +136,9 @@ struct FaultInfo {
   uint32_t slots = 0;
   Bounds duration_ms;
 
+  // No swarm draws it, because it came after those of all faults were recorded.
+  bool only_by_name = false;
+
   bool is_rate() const { return aim == Aim::kRate; }
 };
 

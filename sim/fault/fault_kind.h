@@ -85,6 +85,7 @@ enum class FaultKind : uint8_t {
   kKill,
   kKillThenCrash,
   kWriteOff,
+  kEarlyTimeout,
 
   // client_faults.cc
   kClientCrash = 101,

@@ -83,6 +83,10 @@ void operate(Stage& stage) {
   for (const NodeId target : stage.fault.targets) stage.world.operate(order, target);
 }
 
+bool is_running(World& world, NodeId target) {
+  return world.node(target).up() && !world.node(target).paused();
+}
+
 uint64_t memory_kills(const World& world) { return world.memory_kills(); }
 
 bool has_later_version(World& world, NodeId target) {
@@ -405,6 +409,23 @@ const FaultInfo kProcessFaults[] = {
         .begin = operate,
         .slots = 3,
         .duration_ms = {1, 1},
+    },
+    {
+        .kind = FaultKind::kEarlyTimeout,
+        .name = "early_timeout",
+        .group = FaultGroup::kProcess,
+        .meaning = "the running timer of a server fires now, unless a lease forbids that",
+        .models = "a timeout that was set too short",
+        .shown_by = "raft/early_timeouts",
+        .in_swarms = false,
+        .order = kTimeOut,
+        .possible = is_running,
+        .aim = Aim::kServer,
+        .line = "{targets}",
+        .begin = operate,
+        .slots = 6,
+        .duration_ms = {1, 1},
+        .only_by_name = true,
     },
 };
 

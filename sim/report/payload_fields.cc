@@ -37,13 +37,14 @@ std::string embedded_texts(std::string_view bytes) {
   constexpr size_t kLongestList = 2000;
   const auto is_printable = [](char byte) { return byte >= ' ' && byte <= '~'; };
   std::string texts;
-  for (const auto* at = bytes.begin(); at != bytes.end() && texts.size() < kLongestList;) {
-    const std::string_view run(at, std::find_if_not(at, bytes.end(), is_printable));
-    if (const size_t length = text_length({bytes.begin(), at}, run)) {
+  const char* const end = bytes.data() + bytes.size();
+  for (const char* at = bytes.data(); at != end && texts.size() < kLongestList;) {
+    const std::string_view run(at, std::find_if_not(at, end, is_printable));
+    if (const size_t length = text_length({bytes.data(), at}, run)) {
       const std::string text = fmt::format("\"{}\"", run.substr(0, length));
       if (texts.find(text) == std::string::npos) texts += (texts.empty() ? " with " : ", ") + text;
     }
-    at = std::find_if(run.end(), bytes.end(), is_printable);
+    at = std::find_if(at + run.size(), end, is_printable);
   }
   return fmt::format("<{} bytes{}>", bytes.size(), texts);
 }

@@ -284,6 +284,10 @@ struct ProtocolSpec {
   // drift, progress therefore extends no deadline.
   bool clock_bound_needs_deadlines = false;
   std::vector<ContinuationSpec> continuations = {};
+  // The servers to which Client::ask_first() can direct that operation. If it is empty or returns
+  // none, a user of `play` cannot send the operation.
+  std::function<std::vector<NodeId>(const Setup& setup, const Operation& operation)> entry_servers =
+      {};
 };
 
 // Its default options; an empty message if it has none.

@@ -23,6 +23,7 @@
 #include "sim/run/plan/latency_samples.h"
 #include "sim/run/plan/nodes.h"
 #include "sim/run/plan/phases.h"
+#include "sim/run/plan/requests.h"
 #include "sim/run/plan/settling.h"
 #include "sim/run/plan/subject.h"
 #include "sim/run/progress/timing.h"
@@ -305,22 +306,23 @@ void Simulation::add_servers() {
         between(choices_.ambient(sites::kClockOffset, scope, 0), 0, clocks.max_offset_ms());
     const int64_t drift = between(choices_.ambient(kDrift, scope, 0), -clocks.max_drift_ppm(),
                                   clocks.max_drift_ppm());
-    world_.add_node({.name = name,
-                     .process =
-                         [this](Env& env) {
-                           return present(scenario_.protocol->make_process(env, setup_),
-                                          "make_process");
-                         },
-                     .earlier = earlier_versions(),
-                     .version = start_version(scenario_),
-                     .buggify = {.fires = fires},
-                     .rates = rates,
-                     .sabotage = disk.sabotage,
-                     .disk = disk,
-                     .clock = Clock(ms(offset), drift * 1000),
-                     .interval_clock = interval_clock_options(clocks),
-                     .reports_state = scenario_.data.check_recovery(),
-                     .shows_state = scenario_.data.show_state()});
+    world_.add_node(
+        {.name = name,
+         .process =
+             [this](Env& env) {
+               return present(scenario_.protocol->make_process(env, setup_), "make_process");
+             },
+         .earlier = earlier_versions(),
+         .version = start_version(scenario_),
+         .buggify = {.fires = fires},
+         .rates = rates,
+         .sabotage = disk.sabotage,
+         .disk = disk,
+         .clock = Clock(ms(offset), drift * 1000),
+         .interval_clock = interval_clock_options(clocks),
+         .reports_state = scenario_.data.check_recovery(),
+         .shows_state = scenario_.data.show_state(),
+         .shows_details = scenario_.data.show_state() && scenario_.data.show_details()});
   }
 }
 
@@ -343,6 +345,11 @@ void Simulation::add_clients() {
     }
     ClientPlan plan = plan_of_client(scenario_, role);
     plan.kept = kept_operations(role.name);
+    if (script_ != nullptr) {
+      plan.waits = script_->clients_wait();
+      for (const run::Request* line : requests_of(*script_, role.name))
+        plan.requests.push_back(planned_request(*line, scenario_, seed_));
+    }
     if (scenario_.data.availability().samples() > 0) {
       const auto samples = setup_.views->get<LatencySamples>(&scheduler_);
       plan.await_sample = [samples, id = role.id] { samples->await_turn(id); };
@@ -596,8 +603,8 @@ bool Simulation::clients_are_done(bool but_outside) const {
 // What clients outside cannot do is not missed.
 uint64_t Simulation::operations_needed() const {
   const uint64_t clients = setup_.clients.size();
-  const bool shrunk =
-      script_ != nullptr && (script_->kept_size() > 0 || script_->absent_size() > 0);
+  const bool shrunk = script_ != nullptr && (script_->kept_size() > 0 ||
+                                             script_->absent_size() > 0 || script_->clients_wait());
   if (shrunk || clients == 0) return 0;
   return minimum_ok(scenario_) * (clients - injector_->clients_outside().size()) / clients;
 }
@@ -638,6 +645,11 @@ std::vector<std::string> Simulation::stale_lines() const {
     if (!fired) lines.push_back(in_words(fault));
   }
   for (const ChoiceRecord& record : choices_.unmatched()) lines.push_back(record.text());
+  for (size_t i = 0; i < setup_.clients.size() && script_->request_size() > 0; ++i) {
+    const auto requests = requests_of(*script_, world_.name_of(setup_.clients[i]));
+    for (size_t unmade = clients_progress_[i].requests_made; unmade < requests.size(); ++unmade)
+      lines.push_back(in_words(*requests[unmade]));
+  }
   // One that every scenario has may have had nothing to decide; any other is misspelt, or gone.
   const std::vector<std::string> known = sites::quietable();
   for (const std::string& site : choices_.unmatched_quiet()) {

@@ -70,7 +70,7 @@ class Swarm {
     // So many of eight faults are in: few, as a rule, and now and then half of them.
     const uint64_t share = 1 + below(choices_.ambient(kShare, choices_.scope("run"), 0), 4);
     for (const FaultInfo& fault : fault_catalogue()) {
-      if (fault.group == FaultGroup::kApplication) continue;
+      if (fault.group == FaultGroup::kApplication || fault.only_by_name) continue;
       if (!fault.in_swarms && !data_.swarm_all()) continue;
       const Scope scope = choices_.scope(fault.name);
       if (below(choices_.ambient(kIn, scope, 0), 8) >= share) continue;

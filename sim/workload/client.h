@@ -8,6 +8,7 @@
 
 #include <cstdint>
 
+#include "sim/core/ids.h"
 #include "sim/history/operation.h"
 
 namespace seedbed {
@@ -24,6 +25,10 @@ class Client {
 
   // Whether an operation may be attempted again without happening twice.
   virtual bool retries_are_safe() const = 0;
+
+  // The next operation, which has that number, is to go to `server` first. The server is one of
+  // ProtocolSpec::entry_servers.
+  virtual void ask_first(NodeId /*server*/, uint64_t /*operation*/) {}
 };
 
 }  // namespace seedbed

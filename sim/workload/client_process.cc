@@ -55,17 +55,27 @@ void ClientProcess::start() {
 
 void ClientProcess::follow_plan() {
   uint64_t& number = progress_.last;
-  while (number < plan_.operations && env_.now() < plan_.faults_end) {
-    if (!workload_->follows_at_once(number + 1)) think();
-    perform_if_kept(++number);
+  const auto has_turn = [&] { return !plan_.waits && number < turns(); };
+  while ((has_turn() || has_request()) && env_.now() < plan_.faults_end) {
+    if (!has_turn()) {
+      env_.sleep(until_request());
+    } else if (!workload_->follows_at_once(number + 1)) {
+      think();
+    }
+    if (until_request() == Duration::zero()) {
+      perform_request();
+    } else {
+      perform_if_kept(++number);
+    }
   }
+  while (has_request() && until_request() == Duration::zero()) perform_request();
   const Duration left = plan_.faults_end - env_.now();
   if (left > Duration::zero()) env_.sleep(left);
   // Outages may have kept it from its work: it makes up for that, and does not think in between.
-  while (progress_.ok < plan_.needed && number < plan_.operations) perform_if_kept(++number);
-  number = std::max(number, plan_.operations);
+  while (progress_.ok < plan_.needed && has_turn()) perform_if_kept(++number);
+  number = std::max(number, turns());
   if (plan_.quiet > Duration::zero()) env_.sleep(plan_.quiet);
-  while (number < plan_.operations + plan_.final_operations) perform_if_kept(++number);
+  while (number < turns() + plan_.final_operations) perform_if_kept(++number);
   if (progress_.asked_after_faults && !progress_.answered_after_faults) ask_until_answered();
   finish();
 }
@@ -97,17 +107,32 @@ void ClientProcess::finish() {
 
 void ClientProcess::think() {
   const auto spread = static_cast<uint64_t>((plan_.think_max - plan_.think_min).count()) + 1;
-  env_.sleep(plan_.think_min + Duration(static_cast<int64_t>(env_.random(sites::kThink, spread))));
+  const Duration drawn(static_cast<int64_t>(env_.random(sites::kThink, spread)));
+  env_.sleep(std::min(plan_.think_min + drawn, until_request()));
+}
+
+Duration ClientProcess::until_request() {
+  if (!has_request()) return kForever;
+  return std::max(plan_.requests[progress_.requests_made].at - env_.now(), Duration::zero());
+}
+
+void ClientProcess::perform_request() {
+  const PlannedRequest& request = plan_.requests[progress_.requests_made++];
+  const uint64_t number = ++progress_.last;
+  client_->ask_first(request.server, number);
+  env_.reached(kRequestOfScript);
+  perform(number, request.operation);
 }
 
 void ClientProcess::perform_if_kept(uint64_t number) {
   if (!plan_.kept || std::ranges::find(*plan_.kept, number) != plan_.kept->end()) perform(number);
 }
 
-void ClientProcess::perform(uint64_t number) {
+void ClientProcess::perform(uint64_t number) { perform(number, workload_->next(number)); }
+
+void ClientProcess::perform(uint64_t number, const Operation& operation) {
   const bool is_after_faults = env_.now() >= plan_.faults_end;
   progress_.asked_after_faults |= is_after_faults;
-  const Operation operation = workload_->next(number);
   if (is_sampling_ && plan_.await_keys) plan_.await_keys(operation);
   EventStream& stream = env_.scheduler().stream();
   std::string prefixed;
@@ -164,7 +189,7 @@ Response ClientProcess::attempt_until_known(const Operation& operation, uint64_t
 uint32_t ClientProcess::attempts_for(uint64_t number) {
   if (is_sampling_) return plan_.attempts;
   // ask_until_answered() has its own backoff, and must not go on while the servers settle.
-  if (number > plan_.operations + plan_.final_operations) return 1;
+  if (number > turns() + plan_.final_operations) return 1;
   if (plan_.impatient_percent == 0) return plan_.attempts;
   const uint64_t bits = env_.scheduler().choices().ambient(kImpatient, scope_, number);
   return below(bits, 100) < plan_.impatient_percent ? 1 : plan_.attempts;

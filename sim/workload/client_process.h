@@ -25,7 +25,18 @@ struct ClientProgress {
   std::vector<uint64_t> withdrawn = {};  // internal: turns removed from the plan during the run
   bool asked_after_faults = false;       // internal
   bool answered_after_faults = false;    // internal
+  size_t requests_made = 0;              // internal: of ClientPlan::requests
 };
+
+// An operation that a script prescribes, beside those of the workload.
+struct PlannedRequest {
+  NodeTime at{};  // or when the client has finished its operation of that time
+  NodeId server{};
+  Operation operation;
+};
+
+// A client reaches this probe right before it invokes a PlannedRequest.
+inline constexpr ProbeName kRequestOfScript = "request of the script";
 
 struct ClientPlan {
   uint64_t operations = 0;         // at most, while there are faults
@@ -57,6 +68,9 @@ struct ClientPlan {
   std::function<void()> await_sample = {};
   // Internal; may be empty. Blocks until no other client's sample uses a key of this one.
   std::function<void(const Operation& sample)> await_keys = {};
+  // In order of time. Each takes the next number, and adds one to `operations`.
+  std::vector<PlannedRequest> requests = {};
+  bool waits = false;  // while there are faults, it performs only `requests`
 };
 
 class ClientProcess final : public Process {
@@ -74,7 +88,9 @@ class ClientProcess final : public Process {
   void ask_until_answered();
   void finish();
   void perform_if_kept(uint64_t number);
+  void perform_request();
   void perform(uint64_t number);
+  void perform(uint64_t number, const Operation& operation);
   Response attempt_until_known(const Operation& operation, uint64_t number);
   uint32_t attempts_for(uint64_t number);
   Response ask(const Operation& operation, uint64_t number, bool again);
@@ -82,6 +98,9 @@ class ClientProcess final : public Process {
   bool overlooks_answer();
   uint64_t suffers(const Site& site, uint64_t ordinal, uint64_t magnitudes, std::string_view fault);
   void think();
+  uint64_t turns() const { return plan_.operations + progress_.requests_made; }
+  bool has_request() const { return progress_.requests_made < plan_.requests.size(); }
+  Duration until_request();
 
   Env& env_;
   ClientPlan plan_;

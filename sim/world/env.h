@@ -195,6 +195,8 @@ class Env {
   // True if the scenario sets show_state. The process may then emit probes that only the page's
   // pictures need, but must otherwise behave the same.
   virtual bool shows_state() const { return false; }
+  // The same for show_details, under which pictures also get timers and the contents of logs.
+  virtual bool shows_details() const { return false; }
 
   // --- Components: several systems, or several groups of one, on a node ---
 

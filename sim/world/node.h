@@ -36,6 +36,7 @@ struct NodeOptions {
   IntervalClockOptions interval_clock;
   bool reports_state = false;  // Env::report_state() emits events
   bool shows_state = false;    // what Env::shows_state() returns
+  bool shows_details = false;  // and Env::shows_details()
 };
 
 class Node {

@@ -10,6 +10,9 @@
 
 namespace seedbed {
 
+// The order by which the fault early_timeout makes the running timer of a server fire.
+inline constexpr std::string_view kTimeOut = "time_out";
+
 class Process {
  public:
   virtual ~Process() = default;

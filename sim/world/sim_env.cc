@@ -296,6 +296,8 @@ void SimEnv::report_state_at_crash(const DescribeState& describe) {
 
 bool SimEnv::shows_state() const { return node_.options_.shows_state; }
 
+bool SimEnv::shows_details() const { return node_.options_.shows_details; }
+
 void SimEnv::report_final_states() {
   // A doomed process has gone on with results that the world never gave it.
   if (life_ != Life::kAlive) return;

@@ -73,6 +73,7 @@ class SimEnv final : public Env {
   void report_state(StateOrigin origin, const DescribeState& describe) override;
   void report_state_at_crash(const DescribeState& describe) override;
   bool shows_state() const override;
+  bool shows_details() const override;
   SimEnv& component(std::string_view name) override;
   void start_component(std::string_view name, ProcessFactory make) override;
   void stop_component(std::string_view name) override;

@@ -80,6 +80,9 @@ class Case(unittest.TestCase):
             self.script(f"tools/dev/{tool}", f"exec ./test {tool}")
         self.script("tools/dev/other_worlds", "")
         self.script("tools/dev/compare_engine", "")
+        self.script("tools/dev/play_site", "")
+        self.script("build/wasm/toolchain/bin/node", "")
+        self.script("tests/commands/page/with_packages", "")
         self.script("tools/dev/newest", 'cd "${0%/tools/*}" && mkdir -p build/newest && '
                                         "cp -rT fake_build build/newest/build && ./test newest")
         self.script("../bin/aarch64-linux-gnu-g++", "exec ./test aarch64")

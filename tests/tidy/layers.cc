@@ -102,6 +102,11 @@ std::vector<Layer> layers_over_runs() {
        {"sim/core/", "sim/trace/", "sim/fault/", "sim/history/", "sim/check/", "sim/world/",
         "sim/run/", "sim/explore/"},
        {"fmt/", "google/protobuf/", "nlohmann/", "zlib.h"}},
+      // The session of `play`. It also runs in a browser, and so knows nothing of the host.
+      {"sim/play/",
+       {"sim/core/", "sim/trace/", "sim/fault/", "sim/history/", "sim/world/", "sim/run/",
+        "sim/explore/record.h", "sim/explore/reproducer/reproducer.h", "sim/report/"},
+       {"fmt/", "google/protobuf/"}},
       // The logic of the verbs that load, replay and test. It prints nothing.
       {"sim/driver/",
        {"sim/core/", "sim/child/", "sim/guest/", "sim/image/", "sim/history/formats/", "sim/run/",
@@ -131,6 +136,11 @@ std::vector<Layer> layers_above_sim() {
       {"protocols/parts/crypto/", {}, {"sodium.h"}},
       // What else a protocol's file may include depends on its part: see protocol_parts().
       {"protocols/", {}, {"boost/container/", "fmt/", "google/protobuf/"}},
+      // The simulator of the static site.
+      {"tools/wasm/",
+       {"sim/play/", "sim/run/", "sim/report/", "sim/explore/", "sim/child/secrets/", "sim/core/",
+        "protocols/registry.h"},
+       {"fmt/"}},
       {"tools/",
        {"sim/", "protocols/", "tools/"},
        {"CLI/", "fmt/", "google/protobuf/", "nlohmann/", "sqlite3.h", "sys/", "unistd.h", "fcntl.h",

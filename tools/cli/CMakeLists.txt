@@ -26,25 +26,32 @@ foreach(source IN LISTS sources)
     list(REMOVE_ITEM optional ${path})
   endif()
 endforeach()
+set(play ${optional})
+list(FILTER play INCLUDE REGEX ^play/)
 list(JOIN verbs "|" verbs)
 
 seedbed_library(cli DEPENDS
   seedbed::core seedbed::trace seedbed::formats seedbed::check seedbed::run seedbed::explore
   seedbed::report seedbed::child seedbed::driver
   COLD GROUPS ${verbs} EXCEPT ${optional})
+seedbed_library(cli_play DEPENDS seedbed::cli seedbed::play
+  COLD GROUPS tools/cli/play/http_server ONLY ${play})
+list(REMOVE_ITEM optional ${play})
 seedbed_library(cli_optional DEPENDS
-  seedbed::cli seedbed::run seedbed::guest seedbed::image seedbed::real seedbed::compose
+  seedbed::cli seedbed::cli_play seedbed::run seedbed::guest seedbed::image seedbed::real seedbed::compose
   seedbed::program_plan seedbed::driver_optional
-  COLD GROUPS tools/cli/play/http_server tools/cli/play/ ONLY ${optional})
+  COLD ONLY ${optional})
 seedbed_link_optional(seedbed_cli seedbed::cli_optional)
-# The two archives call each other. A test that enters only one command may need a third pass.
+# The archives call each other. A test that enters only one command may need a third pass.
 set_target_properties(seedbed_cli PROPERTIES LINK_INTERFACE_MULTIPLICITY 3)
 target_sources(seedbed_cli PRIVATE ${revision})
 add_dependencies(seedbed_cli seedbed_revision)
 # Headers only: who links the installed library does not need them.
 target_link_libraries(seedbed_cli PRIVATE
   $<BUILD_INTERFACE:CLI11::CLI11> $<BUILD_INTERFACE:nlohmann_json::nlohmann_json>)
-target_link_libraries(seedbed_cli_optional PRIVATE $<BUILD_INTERFACE:nlohmann_json::nlohmann_json>)
+foreach(library seedbed_cli_optional seedbed_cli_play)
+  target_link_libraries(${library} PRIVATE $<BUILD_INTERFACE:nlohmann_json::nlohmann_json>)
+endforeach()
 if(SEEDBED_PROGRAM OR SEEDBED_TESTS)
   add_subdirectory(lean)
   add_subdirectory(maelstrom)

@@ -342,8 +342,8 @@ int run_command_line(int argc, char** argv, std::span<const ProtocolSpec> protoc
     });
   } catch (const ProtocolNotLinked& missing) {
     return relaunch.with(missing);
-  } catch (const PartsNotLinked&) {
-    return relaunch.with_optional_parts();
+  } catch (const PartsNotLinked& missing) {
+    return relaunch.with(missing);
   }
 }
 

@@ -18,11 +18,15 @@ import { MARKUP } from "./markup.mjs";
 import {
   button,
   click,
+  countOf,
   goToTime,
+  leaderOf,
   perform,
   selectNode,
   settle,
+  solve,
   startServer,
+  statusOf,
 } from "./play_driver.mjs";
 import { writeWrongEcho } from "./programs.mjs";
 
@@ -57,9 +61,6 @@ async function withPlay(words, use) {
   }
 }
 
-const countOf = (page, selector) => page.locator(selector).count();
-const statusOf = (page, node) => page.getAttribute(`.stage [data-node="${node}"]`, "data-status");
-const leaderOf = (page) => page.getAttribute(".stage-node.leads", "data-node");
 const viewOf = (page) => textOf(page, "nav [aria-current=true]");
 const timeOf = (page) => textOf(page, "[role=timer]");
 
@@ -243,19 +244,39 @@ test("an action shows before the run is judged, and is taken back if it is refus
     await expectSameHashOnReplay(page);
   }));
 
+test("after a quiet start, the user fires a timer, sends a request and sees its answer", () =>
+  withPlay([...SHORT_RAFT, "--quiet-start"], async (page) => {
+    await goToTime(page, SECOND / 20);
+    const share = async () =>
+      parseFloat(await page.getAttribute("[data-timer=n4]", "stroke-dasharray"));
+    const before = await share();
+    await goToTime(page, SECOND / 10);
+    assert.ok((await share()) < before);
+    await perform(page, { kind: "timeout", node: "n4" });
+    await goToTime(page, SECOND);
+    assert.equal(await leaderOf(page), "n4");
+
+    await perform(page, { kind: "request", node: "n2", function: "put", subject: "k2" });
+    assert.match(await textOf(page, "[data-request]"), /n2 put\(k2,.*waits for the answer/);
+    await goToTime(page, 1.5 * SECOND);
+    assert.equal(await countOf(page, "[data-request] .good"), 1);
+    assert.match(await textOf(page, ".play-picture"), /k2/);
+    await expectSameHashOnReplay(page);
+  }));
+
 for (const name of PUZZLES) {
   test(`clicks solve the puzzle ${name}`, async () => {
     const solutions = JSON.parse(readFileSync(`${root}/tests/commands/play/solutions.json`));
     await withPlay(["--puzzle", name], async (page) => {
-      assert.equal(await textOf(page, ".puzzle .badge"), "PUZZLE");
+      assert.match(await textOf(page, ".puzzle .badge"), /^(PUZZLE|WARM-UP)$/);
       await click(page, /^Hint 1 of/);
       assert.equal(await countOf(page, ".hint"), 1);
-      for (const { time_us, action } of solutions[name]) {
-        await goToTime(page, time_us);
-        await perform(page, action);
-      }
       await click(page, "Skip to result");
+      assert.match(await textOf(page, ".puzzle .missing"), /^Still missing: \w/);
+      await click(page, "Play");
+      await solve(page, solutions[name]);
       assert.equal(await textOf(page, ".puzzle .badge"), "SOLVED");
+      assert.notEqual(await textOf(page, ".puzzle .explanation"), "");
     });
   });
 }

@@ -42,6 +42,11 @@ export async function goToTime(page, timeUs) {
   await settle(page);
 }
 
+export const countOf = (page, selector) => page.locator(selector).count();
+export const statusOf = (page, node) =>
+  page.getAttribute(`.stage [data-node="${node}"]`, "data-status");
+export const leaderOf = (page) => page.getAttribute(".stage-node.leads", "data-node");
+
 async function cut(page, { nodes, others, permanent }) {
   await click(page, "Partition…");
   for (const node of nodes) await click(page, node, "fieldset:first-of-type");
@@ -49,10 +54,14 @@ async function cut(page, { nodes, others, permanent }) {
   await click(page, permanent ? "Cut forever" : "Cut links");
 }
 
-/** Makes the clicks for an Action of src/play/requests.ts. */
+/**
+ * Makes the clicks for an Action of src/play/requests.ts. Instead of `event`, it may have `message`:
+ * "SENDER RECEIVER TYPE" of the latest such message.
+ */
 export async function perform(page, action) {
   if (action.node) await selectNode(page, action.node);
   if (action.event) await page.click(`[data-send="${action.event}"]`);
+  if (action.message) await page.locator(`[data-message="${action.message}"]`).first().click();
   if (action.ms) await page.fill(".actions input", `${action.ms}`);
   const fault = `[data-fault="${action.fault}"]`;
   const clicks = {
@@ -60,6 +69,15 @@ export async function perform(page, action) {
     pause: () => click(page, "Pause node"),
     cut: () => cut(page, action),
     skew: () => click(page, "Skew clock"),
+    timeout: () => click(page, "Time out"),
+    request: async () => {
+      await page
+        .getByLabel("Request", { exact: true })
+        .selectOption(`${action.function} ${action.subject}`);
+      await click(page, "Request");
+    },
+    withdraw: () => click(page, "Remove", `[data-request="${action.request}"]`),
+    clients: () => page.getByLabel("Clients wait").setChecked(!!action.wait),
     end: () => click(page, /Restart|Resume|Heal|End/, fault),
     remove: () => click(page, "Remove", fault),
     drop: () => click(page, "Drop"),
@@ -69,4 +87,13 @@ export async function perform(page, action) {
   };
   await clicks[action.kind]();
   await settle(page);
+}
+
+/** Takes the steps of tests/commands/play/solutions.json, and goes to the result. */
+export async function solve(page, steps) {
+  for (const { time_us, action } of steps) {
+    await goToTime(page, time_us);
+    await perform(page, action);
+  }
+  await click(page, "Skip to result");
 }

@@ -25,6 +25,11 @@ class PresumedLeader {
   size_t size() const { return servers_.size(); }
   // Presumes the server at `index`, modulo size().
   void presume(size_t index) { index_ = index % servers_.size(); }
+  // Does nothing if `server` is not in the list.
+  void presume_server(NodeId server) {
+    const auto known = std::find(servers_.begin(), servers_.end(), server);
+    if (known != servers_.end()) index_ = static_cast<size_t>(known - servers_.begin());
+  }
 
   // Follows `hint` and returns true if it names another of the servers. Otherwise moves on to the
   // next server; the caller should then pause, because there may be no leader yet.

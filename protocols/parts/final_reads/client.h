@@ -24,6 +24,9 @@ class ScanningClient final : public FinalReader {
     return client_->attempt(what, operation);
   }
   bool retries_are_safe() const override { return client_->retries_are_safe(); }
+  void ask_first(NodeId server, uint64_t operation) override {
+    client_->ask_first(server, operation);
+  }
 
   bool read_all(NodeId server, uint32_t round) override {
     Scan::Request request;

@@ -89,7 +89,7 @@ uint32_t add_batch(ByteWriter& out, const BatchHeader& header, const Batch& batc
   out.u64(header.salt);
   out.raw(records);
   constexpr std::array<char, kBatchAlignment> kZeros{};
-  out.raw({kZeros.data(), padding(records.size())});
+  out.raw({kZeros.data(), static_cast<size_t>(padding(records.size()))});
   return seal(out, start);
 }
 

@@ -138,6 +138,7 @@ Response RaftClient::attempt(const Operation& what, uint64_t operation) {
   }
   if (is_of_earlier_session()) return Response::info("session expired");
   last_sent_ = std::max(last_sent_, operation);
+  direct_to_first_server();
   // Operations come one after the other, and one that was given up is never repeated.
   const auto answer = connection_.execute(Request{.session = session,
                                                   .sequence = operation,
@@ -150,9 +151,14 @@ Response RaftClient::attempt(const Operation& what, uint64_t operation) {
 }
 
 Response RaftClient::query(const std::string& key, bool anywhere, NodeTime deadline) {
+  direct_to_first_server();
   const auto answer = connection_.query(key, anywhere, deadline);
   if (!answer) return Response::info("no answer in time");
   return answer->found() ? Response::found(answer->value()) : Response::absent();
+}
+
+void RaftClient::direct_to_first_server() {
+  if (first_server_) connection_.ask_first(*std::exchange(first_server_, std::nullopt));
 }
 
 // Who opens it is here first: nobody has asked in it yet.

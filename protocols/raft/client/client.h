@@ -12,6 +12,7 @@
 // know the operation again, so it is not sent a second time.
 #pragma once
 
+#include <optional>
 #include <vector>
 
 #include "protocols/raft/client/connection.h"
@@ -35,11 +36,14 @@ class RaftClient final : public Client {
 
   Response attempt(const Operation& what, uint64_t operation) override;
   bool retries_are_safe() const override { return true; }
+  void ask_first(NodeId server, uint64_t) override { first_server_ = server; }
 
  private:
   // Blocks. The session to ask in; 0: none by the deadline.
   uint64_t open_session(NodeTime deadline);
   Response query(const std::string& key, bool anywhere, NodeTime deadline);
+
+  void direct_to_first_server();
 
   Env& env_;
   RaftClientOptions options_;
@@ -49,6 +53,7 @@ class RaftClient final : public Client {
   uint64_t last_sent_ = 0;     // operation
   // Earlier ones were sent in another session, and must not be sent in this one.
   uint64_t first_in_session_ = 0;
+  std::optional<NodeId> first_server_;  // until the operation has been sent
 };
 
 }  // namespace seedbed::raft

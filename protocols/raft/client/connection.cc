@@ -26,10 +26,16 @@ wire::Reads Connection::way_of_query(wire::Reads reads) {
   return reads == wire::READS_MIXED ? wire::Reads(env_.random(kWayOfQuery, kWays)) : reads;
 }
 
+void Connection::ask_first(NodeId server) {
+  leader_.presume_server(server);
+  is_directed_ = true;
+}
+
 std::optional<wire::ClientCommand::Response> Connection::execute(const Command& command,
                                                                  NodeTime deadline) {
   wire::ClientCommand::Request request;
   request.set_command(encode(command));
+  is_directed_ = false;
   bool follows_hint = false;
   calls::Retries retries(env_, {.attempt_timeout = timeout_, .pause = kPause}, deadline);
   for (bool asks = timeout_ > Duration::zero(); asks; asks = retries.next()) {
@@ -68,7 +74,8 @@ std::optional<KvRows> Connection::scan(const std::string& first, uint32_t limit,
 
 std::optional<wire::ClientQuery::Response> Connection::ask(
     const wire::ClientQuery::Request& request, bool anywhere, NodeTime deadline) {
-  if (anywhere) leader_.presume(env_.random(kAnyServer, leader_.size()));
+  if (!std::exchange(is_directed_, false) && anywhere)
+    leader_.presume(env_.random(kAnyServer, leader_.size()));
   calls::Retries retries(env_, {.attempt_timeout = timeout_, .pause = kPause}, deadline);
   for (bool asks = timeout_ > Duration::zero(); asks; asks = retries.next()) {
     const NodeId asked = leader_.server();

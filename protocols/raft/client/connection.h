@@ -22,6 +22,9 @@ class Connection {
   // Which way the next query goes: that one, or one of all if they are mixed.
   wire::Reads way_of_query(wire::Reads reads);
 
+  // The next command or query goes to that server first.
+  void ask_first(NodeId server);
+
   // All block, and ask at least once. Nothing if the time is over first.
   //
   // Until the command has been executed.
@@ -39,6 +42,7 @@ class Connection {
   Env& env_;
   calls::PresumedLeader leader_;
   Duration timeout_;
+  bool is_directed_ = false;  // by ask_first()
 };
 
 }  // namespace seedbed::raft

@@ -50,7 +50,7 @@ ArenaHeap::Options heap_options(const ArenaOptions& options) {
   if (options.salt == 0) return {.limit = options.limit, .fill = RunArena::kFill};
   const uint64_t hash = scramble(options.salt);
   return {.limit = options.limit,
-          .shift = (1 + (hash & 0xffff)) * 16,
+          .shift = static_cast<size_t>(1 + (hash & 0xffff)) * 16,
           .fill = static_cast<unsigned char>(hash >> 56),
           .scatter = hash | 1};
 }

@@ -85,7 +85,7 @@ class RunArena {
 
   // The range reserved for arenas. The address is free on x86-64 in every configuration that was
   // tried, the sanitizers and valgrind included.
-  static constexpr uintptr_t kBase = 0x5200'0000'0000;
+  static constexpr auto kBase = static_cast<uintptr_t>(0x5200'0000'0000);
   static constexpr size_t kBytes = size_t{4} << 30;
   // What `reset()` leaves in memory that was used; also what fresh memory holds with salt 0.
   static constexpr unsigned char kFill = 0xDD;

@@ -102,7 +102,7 @@ class ArenaHeap {
   static constexpr uint32_t kFree = 0x66726565;
   static constexpr uint32_t kShifted = 0x73686674;
   static constexpr size_t kSmall = 1024;
-  static constexpr size_t kLargest = (size_t{1} << 32) - sizeof(Header);
+  static constexpr size_t kLargest = (uint64_t{1} << 32) - sizeof(Header);
   static constexpr uint32_t kSizes = kSmall / 16 + 8 * (32 - 10) + 1;
 
   static Header* header(void* payload) { return static_cast<Header*>(payload) - 1; }

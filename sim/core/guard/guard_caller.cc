@@ -173,8 +173,8 @@ Frame describe(const std::byte* after) {
 }
 
 std::string innermost(const Stack& stack, const void* from) {
-  const auto* end = stack.frames.begin() + stack.size;
-  for (const auto* at = std::find(stack.frames.begin(), end, from); at != end; ++at) {
+  const auto* end = stack.frames.data() + stack.size;
+  for (const auto* at = std::find(stack.frames.data(), end, from); at != end; ++at) {
     const Frame frame = describe(*at);
     if (!frame.of_a_standard_library) return frame.name;
   }

@@ -24,6 +24,7 @@
 #include "sim/run/branch/steering.h"
 #include "sim/run/components/components.h"
 #include "sim/run/plan/clients_only.h"
+#include "sim/run/plan/requests.h"
 #include "sim/run/plan/subject.h"
 #include "sim/run/simulation.h"
 #include "sim/run/text/text_blocks.h"
@@ -60,6 +61,8 @@ std::string script_text(const run::Script& script) {
   std::string text = "script {\n";
   for (const auto& fault : script.fault()) text += one_line("fault", fault);
   for (const auto& choice : script.choice()) text += one_line("choice", choice);
+  for (const auto& request : script.request()) text += one_line("request", request);
+  if (script.clients_wait()) text += "  clients_wait: true\n";
   for (const auto& branch : script.branch()) text += one_line("branch", branch);
   for (const auto& kept : script.kept()) text += one_line("kept", kept);
   for (const std::string& name : script.absent()) text += fmt::format("  absent: \"{}\"\n", name);
@@ -87,6 +90,15 @@ void validate(const run::Script& script, const NodeNames& names) {
         throw ConfigError(fmt::format("fault {}: {} is absent", fault.id(), name));
       }
     }
+  }
+}
+
+void validate_requests(const Reproducer& reproducer) {
+  std::set<uint32_t> ids;
+  for (const run::Request& line : reproducer.script.request()) {
+    if (!ids.insert(line.id()).second)
+      throw ConfigError(fmt::format("request {}: another request has that id", line.id()));
+    planned_request(line, reproducer.scenario, reproducer.seed);
   }
 }
 
@@ -279,6 +291,7 @@ Reproducer parse_reproducer(std::string_view text, std::string_view place,
   if (read.clients_only()) keep_client_checks(reproducer.scenario);
   try {
     validate(reproducer.script, NodeNames(reproducer.scenario));
+    validate_requests(reproducer);
     validate_absent_components(reproducer.script, reproducer.scenario);
     validate_branches(reproducer.script, reproducer.scenario);
   } catch (const ConfigError& wrong) {

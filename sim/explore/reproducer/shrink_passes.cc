@@ -27,6 +27,7 @@ class ShrinkPasses {
     // Turns are what makes a run of programs slow.
     if (shrinker_.takes_turns()) changed |= remove_operations();
     changed |= remove_branches();
+    changed |= remove_requests();
     changed |= remove_components();
     changed |= shorten();
     changed |= remove_kinds();
@@ -60,6 +61,15 @@ class ShrinkPasses {
     return remove_pieces([&] { return best_.script.branch_size(); },
                          [](Reproducer& r, int begin, int count) {
                            r.script.mutable_branch()->DeleteSubrange(begin, count);
+                         });
+  }
+
+  bool remove_requests() {
+    if (best_.script.request().empty()) return false;
+    shrinker_.say("requests");
+    return remove_pieces([&] { return best_.script.request_size(); },
+                         [](Reproducer& r, int begin, int count) {
+                           r.script.mutable_request()->DeleteSubrange(begin, count);
                          });
   }
 

@@ -49,21 +49,15 @@ std::string in_base64(std::string_view bytes) {
 
 }  // namespace
 
-std::string page_html(const PageJson& data) {
-  std::string html(page_template());
+std::string page_html(const PageJson& data) { return page_html(page_template(), data); }
+
+std::string page_html(std::string_view bundle, const PageJson& data) {
+  std::string html(bundle);
   const size_t place = html.find(kDataPlaceholder);
   CHECK(place != std::string::npos);
   return html.replace(
       place, kDataPlaceholder.size(),
       in_base64(gzipped(data.dump(-1, ' ', false, PageJson::error_handler_t::replace))));
-}
-
-std::string live_page_html(const PageJson& data) {
-  constexpr std::string_view kClosedPolicy = "connect-src 'none'";
-  std::string html = page_html(data);
-  const size_t place = html.find(kClosedPolicy);
-  CHECK(place != std::string::npos);
-  return html.replace(place, kClosedPolicy.size(), "connect-src 'self'");
 }
 
 }  // namespace seedbed

@@ -13,10 +13,10 @@ namespace seedbed {
 // Equal data gives equal bytes. The data is stored as gzip in base64, so no text in it can end an
 // element.
 std::string page_html(const PageJson& data);
-// The same for a page that may send requests to the server from which it came.
-std::string live_page_html(const PageJson& data);
+// The same with another bundle of web/dist.
+std::string page_html(std::string_view bundle, const PageJson& data);
 
-// The content of web/dist/page.html. The build generates the definition (embed.cmake).
+// The content of web/dist/page.html. The build generates the definition.
 std::string_view page_template();
 
 }  // namespace seedbed

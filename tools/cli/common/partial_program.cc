@@ -99,7 +99,7 @@ std::string message_with_all_protocols(const UnknownProtocol& error, const Conte
 Relaunch::Relaunch(std::span<char*> arguments, const Program& program)
     : arguments_(arguments), program_(program), input_offset_(lseek(STDIN_FILENO, 0, SEEK_CUR)) {
   if (const char* protocol = std::getenv(kNeedsVariable)) requested_.protocol = protocol;
-  if (const char* parts = std::getenv(kNeedsPartsVariable)) requested_.optional_parts = *parts != 0;
+  if (const char* parts = std::getenv(kNeedsPartsVariable)) requested_.parts = parts;
   // A child that calls tools/seedbed has needs of its own.
   unsetenv(kNeedsVariable);
   unsetenv(kNeedsPartsVariable);
@@ -126,24 +126,25 @@ int Relaunch::with(const ProtocolNotLinked& missing) const {
     return kExitUsage;
   }
   // A command that needs a second protocol gets all of them.
-  return start_script({requested_.protocol.empty() ? missing.name : std::string(kAllProtocols),
-                       requested_.optional_parts});
+  return start_script(
+      {requested_.protocol.empty() ? missing.name : std::string(kAllProtocols), requested_.parts});
 }
 
-int Relaunch::with_optional_parts() const {
-  if (!can_build_protocols(program_) || requested_.optional_parts) {
+int Relaunch::with(const PartsNotLinked& missing) const {
+  const std::string parts = missing.only_play ? "play" : "all";
+  if (!can_build_protocols(program_) || requested_.parts == parts || requested_.parts == "all") {
     fmt::print(stderr,
                "{}: error: this command needs parts that a lean build leaves out: use "
                "tools/seedbed\n",
                program_.name);
     return kExitUsage;
   }
-  return start_script({requested_.protocol, true});
+  return start_script({requested_.protocol, parts});
 }
 
 int Relaunch::start_script(const Needs& needs) const {
   if (!needs.protocol.empty()) setenv(kNeedsVariable, needs.protocol.c_str(), 1);
-  if (needs.optional_parts) setenv(kNeedsPartsVariable, "1", 1);
+  if (!needs.parts.empty()) setenv(kNeedsPartsVariable, needs.parts.c_str(), 1);
   if (input_offset_ >= 0) lseek(STDIN_FILENO, input_offset_, SEEK_SET);
   std::string command = program_.command;
   std::vector<char*> words{command.data()};

@@ -27,7 +27,9 @@ struct ProtocolNotLinked {
 };
 
 // Thrown by a lean program. Not a std::exception either.
-struct PartsNotLinked {};
+struct PartsNotLinked {
+  bool only_play = false;  // `play` is the one part that is built alone
+};
 
 // Throws PartsNotLinked in a lean program. A command calls it if it could otherwise print or write
 // something before it reaches a stand-in.
@@ -58,13 +60,13 @@ class Relaunch {
 
   // These replace this process. If they cannot, they print why and return an exit code.
   int with(const ProtocolNotLinked& missing) const;
-  int with_optional_parts() const;
+  int with(const PartsNotLinked& missing) const;
 
  private:
   // What tools/seedbed is asked to build.
   struct Needs {
     std::string protocol;  // empty, a name, or kAllProtocols
-    bool optional_parts = false;
+    std::string parts;     // empty, "play", or "all"
   };
 
   int start_script(const Needs& needs) const;

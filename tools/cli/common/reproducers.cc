@@ -125,11 +125,4 @@ fs::path kept_reproducers(const Context& context) {
   return fs::is_directory(own, ignored) || came_along.empty() ? own : came_along;
 }
 
-std::vector<std::string> schedule_of(const run::Script& script) {
-  std::vector<std::string> lines;
-  for (const auto& fault : script.fault()) lines.push_back(in_words(fault));
-  for (const auto& choice : script.choice()) lines.push_back(in_words(choice));
-  return lines;
-}
-
 }  // namespace seedbed

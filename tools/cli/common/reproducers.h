@@ -43,7 +43,4 @@ std::filesystem::path place_in(const std::filesystem::path& directory, const std
 // reproducers installed with the program.
 std::filesystem::path kept_reproducers(const Context& context);
 
-// Formats a script as readable lines.
-std::vector<std::string> schedule_of(const run::Script& script);
-
 }  // namespace seedbed

@@ -7,12 +7,11 @@
 
 #include "sim/core/strings.h"
 #include "sim/explore/expectation.h"
-#include "sim/explore/reproducer/roles.h"
 #include "sim/report/report.h"
+#include "sim/report/run_input.h"
 #include "sim/report/sections.h"
 #include "sim/report/text.h"
 #include "sim/report/waits.h"
-#include "sim/run/simulation.h"
 #include "tools/cli/common/reproducers.h"
 #include "tools/cli/common/selection.h"
 
@@ -20,37 +19,25 @@ namespace seedbed {
 
 ReportInput report_input(const Scenario& scenario, const RunResult& result,
                          const ReportFacts& facts, const Context& context) {
-  const Setup planned = make_setup(scenario);
-  const Setup present = make_setup(scenario, facts.script);
-  std::vector<NextStep> next = facts.next;
+  ReportInput input = input_of_run(scenario, result, facts.events, facts.script);
+  input.reproduce = facts.reproduce;
+  input.revision = context.program.revision;
+  input.trace_path = facts.trace_path;
+  input.program = context.called;
+  input.arguments = facts.arguments;
+  input.wall = facts.wall;
+  input.next = facts.next;
+  input.passes_without = facts.passes_without;
+  input.kept_bug = kept_bug(scenario, context);
+  input.record_path = facts.record_path;
+  input.small = facts.small;
+  input.reproducible = facts.reproducible;
   // The usual steps run the seed again, which gives another run than the script.
-  if (next.empty() && facts.script != nullptr && !facts.trace_path.empty()) {
-    next.push_back(
+  if (input.next.empty() && facts.script != nullptr && !facts.trace_path.empty()) {
+    input.next.push_back(
         {fmt::format("{} show {}", context.called, facts.trace_path), "read its events"});
   }
-  return {
-      .result = result,
-      .protocol = *scenario.protocol,
-      .node_names = node_names(scenario),
-      .parts = roles_in_run(scenario, facts.script),
-      .servers = planned.servers.size(),
-      .events = facts.events,
-      .reproduce = facts.reproduce,
-      .revision = context.program.revision,
-      .trace_path = facts.trace_path,
-      .program = context.called,
-      .arguments = facts.arguments,
-      .wall = facts.wall,
-      .next = std::move(next),
-      .schedule = facts.script == nullptr ? std::vector<std::string>() : schedule_of(*facts.script),
-      .passes_without = facts.passes_without,
-      .kept_bug = kept_bug(scenario, context),
-      .record_path = facts.record_path,
-      .small = facts.small,
-      .services = planned.services.size(),
-      .reproducible = facts.reproducible,
-      .absent_servers = planned.servers.size() - present.servers.size(),
-      .absent_clients = planned.clients.size() - present.clients.size()};
+  return input;
 }
 
 void add_waits(Json& json, const ReportInput& input) {

@@ -1,4 +1,4 @@
-// Stand-ins for seedbed::cli_optional and seedbed::driver_optional.
+// Stand-ins for seedbed::cli_optional, seedbed::cli_play and seedbed::driver_optional.
 #include <utility>
 
 #include "sim/driver/files/bundles.h"
@@ -11,6 +11,7 @@
 #include "tools/cli/coverage/code_coverage.h"
 #include "tools/cli/exec/command.h"
 #include "tools/cli/learn/command.h"
+#include "tools/cli/learn/played_exercise.h"
 #include "tools/cli/play/verb.h"
 #include "tools/cli/real/run_real.h"
 #include "tools/cli/real/serve.h"
@@ -56,7 +57,15 @@ int learn::carry_out(const std::string&, const LearnArguments&, const Context&) 
   throw PartsNotLinked();
 }
 
-int serve_play(const PlayArguments&, const Context&) { throw PartsNotLinked(); }
+std::string learn::scenario_to_play(const std::string&, const std::optional<std::string>&,
+                                    const Context&) {
+  throw PartsNotLinked();
+}
+
+// A lean program that can play has the real function as well.
+[[gnu::weak]] int serve_play(const PlayArguments&, const Context&) {
+  throw PartsNotLinked{.only_play = true};
+}
 
 int run_real(const RealRunArguments&, const Selection&, uint64_t, bool, const Context&) {
   throw PartsNotLinked();

@@ -3,35 +3,17 @@
 #include <fmt/format.h>
 
 #include "sim/report/text.h"
-#include "sim/run/suggest.h"
+#include "tools/cli/play/puzzle_file.h"
 
 namespace seedbed::learn {
-namespace {
-
-Puzzles read_puzzles(const Course& course) {
-  Puzzles puzzles;
-  read_message(course.root() / "exercises/puzzles.textproto", &puzzles);
-  return puzzles;
-}
-
-}  // namespace
-
-Puzzle find_puzzle(const Course& course, const std::string& name) {
-  const Puzzles puzzles = read_puzzles(course);
-  std::vector<std::string> names;
-  for (const Puzzle& puzzle : puzzles.puzzle()) {
-    if (puzzle.name() == name) return puzzle;
-    names.push_back(puzzle.name());
-  }
-  throw ConfigError(
-      unknown_name("puzzle", name, names, course.context().called + " learn puzzles"));
-}
 
 int list_puzzles(const Course& course) {
-  const Puzzles puzzles = read_puzzles(course);
+  const play::Puzzles puzzles = play::read_puzzles(course.context());
   Page page;
-  for (const Puzzle& puzzle : puzzles.puzzle())
-    page.hanging(fmt::format("  {:<26}", puzzle.name()), puzzle.title());
+  for (const play::Puzzle& puzzle : puzzles.puzzle()) {
+    page.hanging(fmt::format("  {:<26}", puzzle.name()),
+                 puzzle.title() + (puzzle.warm_up() ? " (warm-up)" : ""));
+  }
   page.blank();
   page.verbatim("read:", course.command("puzzles", "NAME"));
   page.verbatim("solve:", course.context().called + " play --puzzle NAME");
@@ -39,7 +21,7 @@ int list_puzzles(const Course& course) {
   return kExitExpected;
 }
 
-int show_puzzle(const Course& course, const Puzzle& puzzle, int hints) {
+int show_puzzle(const Course& course, const play::Puzzle& puzzle, int hints) {
   Page page;
   page.paragraph(0, puzzle.task());
   page.blank();

@@ -3,10 +3,13 @@
 
 #include <cstdio>
 #include <cstdlib>
+#include <utility>
 
 #include "tools/cli/common/arguments.h"
 #include "tools/cli/common/interrupt.h"
+#include "tools/cli/common/page_file.h"
 #include "tools/cli/play/routes.h"
+#include "tools/cli/play/source.h"
 #include "tools/cli/play/verb.h"
 
 namespace seedbed {
@@ -28,7 +31,13 @@ void start_browser(const std::string& address) {
 int serve_play(const PlayArguments& arguments, const Context& context) {
   const auto port = static_cast<uint16_t>(parse_count("--port", arguments.port, 0, UINT16_MAX));
   Runner runner;
-  play::Session session(runner, play::opening_for(arguments, runner, context), context);
+  play::Opening opening = play::opening_for(arguments, runner, context);
+  for (const std::string& line : opening.left_out)
+    fmt::print(stderr, "warning: this line does not fire, and is left out: {}\n", line);
+  play::Session session(runner, std::move(opening),
+                        {.revision = context.program.revision,
+                         .program = context.called,
+                         .mask_secrets = mask_secrets_in});
   play::HttpServer server(port);
   play::Routes routes(session, server.port());
   const InterruptGuard guard;

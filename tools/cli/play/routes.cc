@@ -6,8 +6,8 @@
 #include <array>
 
 #include "sim/core/check.h"
-#include "sim/report/page/document.h"
-#include "tools/cli/play/request_fields.h"
+#include "sim/play/answers.h"
+#include "sim/play/live_page.h"
 
 namespace seedbed::play {
 namespace {
@@ -31,8 +31,6 @@ HttpResponse download(const char* name, std::string content) {
           .body = std::move(content),
           .headers = {{"Content-Disposition", fmt::format("attachment; filename=\"{}\"", name)}}};
 }
-
-HttpResponse not_found() { return refusal(404, "The server has nothing at this address."); }
 
 }  // namespace
 
@@ -64,39 +62,19 @@ HttpResponse Routes::answer(const HttpRequest& request) {
     return refusal(403, "Open the whole address that `seedbed play` has printed.");
   one_time_path_.clear();
   const std::string name = request.target.substr(root_.size());
-  try {
-    if (request.method == "GET") return get(name);
-    if (request.method == "POST") return post(name, request.body);
+  if (request.method != "GET" && request.method != "POST")
     return refusal(405, "The server knows only GET and POST.");
-  } catch (const BadRequest& error) {
-    return refusal(400, error.what());
-  } catch (const ConfigError& error) {
-    return refusal(409, error.what());
-  }
-}
-
-HttpResponse Routes::get(std::string_view name) {
+  const bool is_download = name == "reproducer" || name == "page";
+  if ((request.method == "GET") != (is_download || name.empty()))
+    return refusal(404, "The server has nothing at this address.");
   if (name.empty()) {
     return {.type = "text/html; charset=utf-8",
             .body = live_page_html({{"kind", "play"}, {"title", session_.title()}})};
   }
-  if (name == "reproducer") return download(kSavedReproducer, session_.reproducer_text());
-  if (name == "page") return download("play.html", session_.offline_page());
-  return not_found();
-}
-
-HttpResponse Routes::post(std::string_view name, const std::string& body) {
-  if (name != "events" && name != "preview" && name != "act") return not_found();
-  const Json request = Json::parse(body, nullptr, /*allow_exceptions=*/false);
-  if (!request.is_object()) throw BadRequest("The request is no JSON object.");
-  const PagePosition position{
-      .version = integer_field(request, "version"),
-      .after = EventIndex{static_cast<uint64_t>(integer_field(request, "after"))}};
-  if (name == "events") return {.body = dump(session_.events(position))};
-  const Time shown = kStart + std::chrono::microseconds(integer_field(request, "time_us"));
-  const Json& action = field(request, "action");
-  if (name == "preview") return {.body = dump(session_.preview(position, action, shown))};
-  return {.body = dump(session_.act(position, action, shown))};
+  Answer answer = answer_request(session_, name, request.body);
+  if (is_download)
+    return download(name == "page" ? "play.html" : kSavedReproducer, std::move(answer.body));
+  return {.status = answer.status, .body = std::move(answer.body)};
 }
 
 }  // namespace seedbed::play

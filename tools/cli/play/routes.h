@@ -7,10 +7,9 @@
 
 #include <cstdint>
 #include <string>
-#include <string_view>
 
+#include "sim/play/session.h"
 #include "tools/cli/play/http_server.h"
-#include "tools/cli/play/session.h"
 
 namespace seedbed::play {
 
@@ -30,8 +29,6 @@ class Routes {
 
  private:
   bool is_local(const HttpRequest& request) const;
-  HttpResponse get(std::string_view name);
-  HttpResponse post(std::string_view name, const std::string& body);
 
   Session& session_;
   uint16_t port_;

@@ -18,6 +18,8 @@ void add_play(CLI::App& app, const Context& context, Command* chosen) {
   verb.add_option("--seed", arguments->seed, "The seed of the scenario's run [1]")->type_name("N");
   verb.add_option("--stage", arguments->stage, "The part of the exercise to run [the first]")
       ->type_name("NAME");
+  verb.add_flag("--quiet-start", arguments->quiet_start,
+                "Let the clients wait, and send only the requests that you choose");
   CLI::Option* const puzzle =
       verb.add_option("--puzzle", arguments->puzzle,
                       "Open a puzzle instead of a scenario (seedbed learn puzzles)")
@@ -25,8 +27,8 @@ void add_play(CLI::App& app, const Context& context, Command* chosen) {
   start_group(verb, "Scenario");
   arguments->selection.add_to(verb);
   verb.remove_option(verb.get_option("--real-time"));
-  for (const char* other : {"SCENARIO", "--seed", "--stage", "--mutant", "--set", "--command",
-                            "--level", "--scenarios"})
+  for (const char* other : {"SCENARIO", "--seed", "--stage", "--quiet-start", "--mutant", "--set",
+                            "--command", "--level", "--scenarios"})
     puzzle->excludes(other);
   start_group(verb, "Browser");
   verb.add_option("--port", arguments->port,

@@ -16,6 +16,7 @@ struct PlayArguments {
   std::optional<std::string> seed;
   SelectionArguments selection;
   std::string port = "0";
+  bool quiet_start = false;
   bool no_open = false;
 };
 

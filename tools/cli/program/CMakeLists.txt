@@ -42,21 +42,26 @@ function(seedbed_partial_program name)
   set_target_properties(${name} PROPERTIES EXCLUDE_FROM_ALL ON)
 endfunction()
 
-# seedbed_lean_program(NAME protocols...): a partial program without the optional parts.
-function(seedbed_lean_program name)
-  seedbed_partial_program(${name} ${ARGN})
-  set_target_properties(${name} PROPERTIES SEEDBED_LEAN ON)
-  target_link_libraries(${name} PRIVATE seedbed_stand_ins)
+# seedbed_lean_programs(NAME protocols...): two partial programs. NAME_lean has none of the optional
+# parts, and NAME_play has only the command `play`.
+function(seedbed_lean_programs name)
+  foreach(program ${name}_lean ${name}_play)
+    seedbed_partial_program(${program} ${ARGN})
+    set_target_properties(${program} PROPERTIES SEEDBED_LEAN ON)
+    target_link_libraries(${program} PRIVATE seedbed_stand_ins)
+  endforeach()
+  target_sources(${name}_play PRIVATE $<TARGET_OBJECTS:seedbed_cli_play>)
+  target_link_libraries(${name}_play PRIVATE seedbed::play)
 endfunction()
 
 seedbed_program(seedbed seedbed::registry seedbed_maelstrom_command)
 seedbed_partial_program(seedbed_without_protocols)
-seedbed_lean_program(seedbed_without_protocols_lean)
+seedbed_lean_programs(seedbed_without_protocols)
 set(for_programs maelstrom servers)  # these need the optional parts; tools/seedbed names them too
 seedbed_partial_program(seedbed_for_programs ${for_programs})
 foreach(protocol IN LISTS seedbed_protocols)
   seedbed_partial_program(seedbed_with_${protocol} ${protocol})
   if(NOT protocol IN_LIST for_programs)
-    seedbed_lean_program(seedbed_with_${protocol}_lean ${protocol})
+    seedbed_lean_programs(seedbed_with_${protocol} ${protocol})
   endif()
 endforeach()

@@ -12,6 +12,7 @@
 #include "sim/core/check.h"
 #include "sim/driver/files/output_file.h"
 #include "sim/explore/reproducer/replay/byte_comparison.h"
+#include "sim/report/run_input.h"
 #include "sim/report/sections.h"
 #include "sim/report/text.h"
 #include "sim/run/plan/subject.h"

@@ -27,7 +27,7 @@ function(seedbed_kind kind)
     ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR})
   # Programs get -fPIC too, instead of -fPIE, so that they can use the header of the libraries.
   target_compile_options(seedbed_${kind}_options INTERFACE
-    -fPIC "$<$<CONFIG:Release>:${ARG_OPTIONS}>")
+    $<$<PLATFORM_ID:Linux>:-fPIC> "$<$<CONFIG:Release>:${ARG_OPTIONS}>")
 
   set(name seedbed_precompiled_${kind})
   file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/${name}.cc CONTENT "")

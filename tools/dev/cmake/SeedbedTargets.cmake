@@ -6,7 +6,9 @@ include(${CMAKE_CURRENT_LIST_DIR}/SeedbedPrecompiled.cmake)
 set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
-set(CMAKE_POSITION_INDEPENDENT_CODE ON)
+if(NOT EMSCRIPTEN)
+  set(CMAKE_POSITION_INDEPENDENT_CODE ON)
+endif()
 
 # In somebody else's project these are theirs to decide.
 if(PROJECT_IS_TOP_LEVEL)
@@ -30,7 +32,7 @@ add_library(seedbed_options INTERFACE)
 # -fno-semantic-interposition GCC inlines none of them, not even within a file.
 target_compile_options(seedbed_options INTERFACE
   -Wall -Wextra -Wno-missing-field-initializers -fno-omit-frame-pointer
-  -fno-semantic-interposition)
+  $<$<PLATFORM_ID:Linux>:-fno-semantic-interposition>)
 # Programs do not name the folder of their sources. ccache makes the paths relative by itself.
 if(PROJECT_IS_TOP_LEVEL AND NOT CCACHE)
   target_compile_options(seedbed_options INTERFACE -fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=)
@@ -43,7 +45,7 @@ if(CMAKE_SYSTEM_PROCESSOR STREQUAL x86_64 AND SEEDBED_COMBINE)
 endif()
 # A system's libraries may want the runtime of a later compiler than the one in use (Debian 13 has
 # GCC 13 beside 14). It is there when the program runs.
-target_link_options(seedbed_options INTERFACE -Wl,--allow-shlib-undefined)
+target_link_options(seedbed_options INTERFACE $<$<PLATFORM_ID:Linux>:-Wl,--allow-shlib-undefined>)
 # Without these ccache does not know a precompiled header again.
 target_compile_options(seedbed_options INTERFACE
   $<$<CXX_COMPILER_ID:GNU>:-fpch-preprocess>
@@ -190,4 +192,17 @@ std::map<std::string, std::string> @function@() { return {@entries@}; }
 }
 ]])
   target_sources(${target} PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/${function}.cc)
+endfunction()
+
+# seedbed_embed_file(TARGET FUNCTION FILE): defines seedbed::FUNCTION(), which returns the bytes of
+# the file as a std::string_view.
+function(seedbed_embed_file target function file)
+  set(script ${CMAKE_CURRENT_FUNCTION_LIST_DIR}/embed_file.cmake)
+  set(source ${CMAKE_CURRENT_BINARY_DIR}/${function}.cc)
+  add_custom_command(OUTPUT ${source}
+    COMMAND ${CMAKE_COMMAND} -DINPUT=${file} -DOUTPUT=${source} -DFUNCTION=${function} -P ${script}
+    DEPENDS ${file} ${script}
+    COMMENT "Embedding ${function}"
+    VERBATIM)
+  target_sources(${target} PRIVATE ${source})
 endfunction()

@@ -6,7 +6,7 @@ from pathlib import Path
 sys.path.insert(0, str(Path(__file__).parent))
 
 project = "Seedbed"
-extensions = ["myst_parser", "navigation", "source_links", "llms_txt"]
+extensions = ["myst_parser", "navigation", "source_links", "experiments", "llms_txt"]
 root_doc = "README"
 include_patterns = [
     "README.md",

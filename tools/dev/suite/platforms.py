@@ -50,6 +50,29 @@ def compare_with_newest_toolchain(results: Results) -> bool:
     return True
 
 
+def test_static_site(results: Results) -> bool:
+    """Warnings do not fail this build, whose sizes have 32 bits."""
+    name = "the static site of play builds"
+    with results.step("building for WebAssembly"):
+        status = subprocess.run([ROOT / "tools/dev/play_site"], stdin=subprocess.DEVNULL,
+                                check=False).returncode
+    if status == CANNOT_RUN:
+        results.add(name, Outcome.SKIPPED, "tools/dev/play_site has said what is missing")
+        return False
+    if results.expect(name, status == 0):
+        builds.build_release(["seedbed"], results)
+        seedbed = f"{builds.folder_of('release')}/bin/seedbed"
+        run_checks("the static site", [
+            Check("hashes and fibers in WebAssembly",
+                  ["env", f"SEEDBED={seedbed}", "build/wasm/toolchain/bin/node",
+                   "tests/wasm/simulator_test.mjs"]),
+            Check("the static site in Chromium",
+                  ["env", f"SEEDBED_SITE={ROOT}/build/play", "tests/commands/page/with_packages",
+                   f"{ROOT}/build/wasm/browser", "site", seedbed]),
+        ], results)
+    return True
+
+
 def depends_on_processor(unit: Path) -> bool:
     """Reads the unit and the files that it includes itself, which are its parts if it combines."""
     included = re.findall(r'^#include "(.+)"', unit.read_text(), re.MULTILINE)

@@ -112,5 +112,6 @@ def stages_of(mode: str) -> list[Stage]:
                    Stage("worlds", run_in_other_worlds),
                    Stage("engine", compare_with_engine),
                    Stage("clang", platforms.compare_with_clang),
+                   Stage("wasm", platforms.test_static_site),
                    Stage("newest", platforms.compare_with_newest_toolchain)]
     return stages

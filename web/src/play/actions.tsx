@@ -1,13 +1,16 @@
 // What the user can do to the selected node, link or message.
 import { useRef } from "preact/hooks";
+import { duration } from "../format";
 import { nodeName } from "../model/model";
 import { wording } from "../model/words";
 import { activeFaults, cutsLink, endingOf, isCrash, isCut, isPause } from "./faults";
 import { shortcut } from "./keys";
 import { nodeSummary } from "./node_summary";
 import type { Player } from "./player";
+import { SendRequest } from "./request_list";
 import type { Action, PlayFault } from "./requests";
 import type { SelectionProps } from "./selection";
+import { timerOf } from "./timer";
 
 interface ToggleProps {
   player: Player;
@@ -71,13 +74,23 @@ function NodeActions({ player, number }: { player: Player; number: number }) {
   const isolation = faults.find(
     (fault) => isCut(fault) && others.every((other) => fault.others.includes(other)),
   );
+  const timer = is_server && timerOf(player, number);
+  const timerText = timer && `${timer.name} timer: ${duration(timer.leftUs / 1000)} left`;
   return (
     <>
       <p>
-        <b>{node}</b> {[part, status, role].filter(Boolean).join(" · ")}
+        <b>{node}</b> {[part, status, role, timerText].filter(Boolean).join(" · ")}
       </p>
       {is_server && (
         <>
+          <SendRequest player={player} node={node} />
+          <button
+            {...shortcut("o", "Make its timer fire now")}
+            disabled={!timer}
+            onClick={() => player.act({ kind: "timeout", node })}
+          >
+            Time out
+          </button>
           <FaultToggle
             player={player}
             label="Crash"
@@ -161,7 +174,7 @@ function MessageActions({ player, row }: { player: Player; row: number }) {
 export function Actions({ player, selection }: SelectionProps) {
   return (
     <section class="actions" aria-label="Actions">
-      {!selection && <p class="muted">Select a node, a link or a message to inject a fault.</p>}
+      {!selection && <p class="muted">Select a node, a link or a message to act on it.</p>}
       {selection?.kind === "node" && <NodeActions player={player} number={selection.node} />}
       {selection?.kind === "link" && <LinkActions player={player} ends={selection.ends} />}
       {selection?.kind === "message" && <MessageActions player={player} row={selection.row} />}

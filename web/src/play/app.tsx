@@ -1,17 +1,25 @@
-// The page of `seedbed play`: the Play view, and the other views on the events loaded so far.
-import { render } from "preact";
+// The page of `play`: the Play view, and the other views on the events loaded so far.
+import { type ComponentChildren, render } from "preact";
 import { useLayoutEffect } from "preact/hooks";
 import { Shell, VIEWS } from "../app";
 import { KEY_HELP, handleKey } from "../keys";
 import { type Session, useSession } from "../session";
 import { useTheme } from "../theme";
 import { PLAY_KEY_HELP, handlePlayKey } from "./keys";
-import { PendingVerdict, Problem, PuzzleBanner } from "./notices";
+import { PendingVerdict, Problem } from "./notices";
 import { Player } from "./player";
-import { requestEvents } from "./server";
+import { PuzzleBanner } from "./puzzle";
+import { Server, overHttp } from "./server";
 import { PlayView } from "./view";
 
 const NO_VERDICT = { name: "pass", headline: "NO FAILURE SO FAR", message: "" };
+
+/** The run's verdict, with the check that has broken last up to the cursor. */
+function verdictSoFar({ model, play, cursor }: Player) {
+  const latest = play.broken_checks.findLast(({ event }) => event > 0 && event <= cursor.event);
+  const { verdict } = model.data;
+  return latest ? { ...verdict, check: latest.name, message: latest.message } : verdict;
+}
 
 /** Keeps the session's selected event and the player's cursor together, whichever of them moves. */
 function useSharedCursor(player: Player, { place, change }: Session) {
@@ -27,7 +35,13 @@ function useSharedCursor(player: Player, { place, change }: Session) {
   }, [place.view]);
 }
 
-function PlayApp({ player }: { player: Player }) {
+interface PlayAppProps {
+  player: Player;
+  /** Further controls of the header. */
+  controls?(): ComponentChildren;
+}
+
+export function PlayApp({ player, controls }: PlayAppProps) {
   const { model, play } = player;
   const [palette, toggleTheme] = useTheme();
   const session = useSession(model, palette);
@@ -39,6 +53,7 @@ function PlayApp({ player }: { player: Player }) {
   const buttons = (
     <>
       <span role="status">{player.isBusy && <span class="working">Working…</span>}</span>
+      {controls?.()}
       <button onClick={() => player.save("reproducer")}>Save reproducer</button>
       <button onClick={() => player.save("page")}>Save page</button>
     </>
@@ -46,7 +61,7 @@ function PlayApp({ player }: { player: Player }) {
   return (
     <Shell
       session={session}
-      verdict={isUndecided ? NO_VERDICT : model.data.verdict}
+      verdict={isUndecided ? NO_VERDICT : isPlay ? verdictSoFar(player) : model.data.verdict}
       buttons={buttons}
       keyHelp={isPlay ? PLAY_KEY_HELP : KEY_HELP}
       onKey={(event) =>
@@ -71,7 +86,8 @@ function PlayApp({ player }: { player: Player }) {
 export async function startPlay(root: HTMLElement) {
   render(<p class="banner working">Starting the run…</p>, root);
   try {
-    const player = new Player(await requestEvents({ after: 0, version: 0 }));
+    const server = new Server(overHttp);
+    const player = new Player(server, await server.events({ after: 0, version: 0 }));
     render(<PlayApp player={player} />, root);
   } catch (error) {
     render(

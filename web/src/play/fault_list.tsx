@@ -1,8 +1,9 @@
-// The faults of the run: past, active and still to come.
+// The user's requests, and the faults of the run: past, active and still to come.
 import { seconds } from "../format";
 import { activeFaults, endingOf } from "./faults";
 import { PartitionButton } from "./partition";
 import type { Player } from "./player";
+import { RequestRows } from "./request_list";
 import type { PlayFault } from "./requests";
 
 function FaultRow({
@@ -53,10 +54,11 @@ export function FaultList({ player }: { player: Player }) {
   return (
     <section class="fault-list" aria-label="Faults">
       <div class="list-title">
-        <h3>Faults</h3>
+        <h3>{player.play.requests.length > 0 ? "Requests and faults" : "Faults"}</h3>
         <PartitionButton player={player} />
       </div>
       <ol>
+        <RequestRows player={player} />
         {faults.length === 0 && <li class="muted">This run has no faults yet.</li>}
         {faults.map((fault) => (
           <FaultRow key={fault.id} player={player} fault={fault} isActive={active.has(fault)} />

@@ -11,6 +11,7 @@ export const PLAY_KEY_HELP = [
   ["g", "type a time to go to"],
   ["n m", "select the next node; the next message of the list"],
   ["x z i", "crash or restart, pause or resume, isolate or heal the node"],
+  ["r o", "send the server a request; make its timer fire"],
   ["x z", "drop or delay the message"],
   ["p", "cut the links between two groups"],
   ["u", "undo the last action"],

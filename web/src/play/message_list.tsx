@@ -1,11 +1,12 @@
 // The messages in flight and the most recent ones, the newest first.
 import { seconds } from "../format";
+import { nodeName } from "../model/model";
 import { wording } from "../model/words";
 import type { Player } from "./player";
 import { type SelectionProps, isSelectedMessage, selectMessage } from "./selection";
 import { colourOf } from "./stage/messages";
 
-const RECENT_MESSAGES = 30;
+const RECENT_MESSAGES = 40;
 
 function Outcome({
   player: {
@@ -46,6 +47,8 @@ function moveSelection(event: KeyboardEvent) {
 export function MessageList(props: SelectionProps) {
   const { player, selection } = props;
   const { model, traffic, cursor } = player;
+  const { events } = model;
+  const name = (node: number) => nodeName(model, node);
   const inFlight = traffic.flightsAt(cursor).map(({ row }) => row);
   const rows = [...new Set([...inFlight, ...traffic.recentSends(cursor, RECENT_MESSAGES)])].sort(
     (a, b) => b - a,
@@ -62,13 +65,14 @@ export function MessageList(props: SelectionProps) {
           return (
             <li key={row}>
               <button
-                data-send={model.events.index[row]}
+                data-send={events.index[row]}
+                data-message={`${name(events.node[row])} ${name(events.peer[row])} ${events.label(row)}`}
                 title={text}
                 tabIndex={i === 0 ? 0 : -1}
                 aria-pressed={isSelectedMessage(selection, row)}
                 onClick={() => selectMessage(props, row)}
               >
-                <span class="muted">{seconds(model.events.time[row])}</span>
+                <span class="muted">{seconds(events.time[row])}</span>
                 <span class="spacer">
                   {who} <b class={colourOf(traffic, row)}>{what}</b> {text}
                 </span>

@@ -1,41 +1,9 @@
-// What the page tells the user in sentences: a puzzle, the notes of the run, and failed requests.
-import { useState } from "preact/hooks";
-import { shortcut } from "./keys";
+// What the page tells the user in sentences: the notes of the run, and failed requests.
 import type { Player } from "./player";
-import type { Puzzle } from "./requests";
-
-export function PuzzleBanner({ player, puzzle }: { player: Player; puzzle: Puzzle }) {
-  const [shownHints, setShownHints] = useState(0);
-  const { task, hints, solved_event } = puzzle;
-  const isSolved = solved_event > 0 && player.cursor.event >= solved_event;
-  return (
-    <section class={isSolved ? "puzzle solved" : "puzzle"} aria-label="Puzzle" aria-live="polite">
-      <b class={`badge ${isSolved ? "good" : "accent"}`}>
-        {isSolved ? "SOLVED" : player.hasVerdict && !solved_event ? "NOT SOLVED YET" : "PUZZLE"}
-      </b>
-      <div>
-        <p>{task}</p>
-        {hints.slice(0, shownHints).map((hint, i) => (
-          <p class="hint">
-            <b>Hint {i + 1}:</b> {hint}
-          </p>
-        ))}
-      </div>
-      {hints.length > 0 && (
-        <button
-          {...shortcut("h", "Hints")}
-          onClick={() => setShownHints((shownHints + 1) % (hints.length + 1))}
-        >
-          {shownHints < hints.length ? `Hint ${shownHints + 1} of ${hints.length}` : "Hide hints"}
-        </button>
-      )}
-    </section>
-  );
-}
 
 export function Notes({ player: { play, cursor } }: { player: Player }) {
   const notes = play.notes.filter(
-    (note) => note.begin_us <= cursor.timeUs && cursor.timeUs <= note.end_us,
+    (note) => note.begin_us <= cursor.timeUs && cursor.timeUs < (note.end_us ?? Infinity),
   );
   return (
     <div class="play-notes" aria-live="polite">
@@ -44,7 +12,7 @@ export function Notes({ player: { play, cursor } }: { player: Player }) {
       ))}
       {cursor.timeUs >= play.faults_end_us && (
         <p class="banner">
-          The time for faults is over, and the system must now recover. Rewind to add a fault.
+          The time for faults is over, and the checks now see how the run ends. Rewind to act.
         </p>
       )}
     </div>

@@ -8,7 +8,7 @@ import { type Model, buildModel } from "../model/model";
 import { type Cursor, cursorAtEvent, cursorAtTime, timeAfterStep, timeUsOf } from "./cursor";
 import { LoadedRun } from "./loaded_run";
 import type { ActRequest, Action, PlayState, Update } from "./requests";
-import { type Download, download, requestAction, requestEvents, requestPreview } from "./server";
+import type { Download, Server } from "./server";
 import { DEFAULT_SPEED, SPEEDS, timeAfterFrame } from "./speeds";
 import { Traffic } from "./traffic";
 
@@ -24,6 +24,12 @@ const afterPaint = () =>
     setTimeout(resolve, MAX_FRAME_MS);
   });
 
+/** An action, and the moment that the page showed when the user took it. */
+export interface TakenAction {
+  timeUs: number;
+  action: Action;
+}
+
 export class Player {
   model!: Model;
   traffic!: Traffic;
@@ -38,6 +44,8 @@ export class Player {
   target: Partial<Cursor> | null = null;
   /** The action that the page does not show yet. */
   pendingAction: Action | null = null;
+  /** The actions that have led to this run, without those that were undone. */
+  actions: TakenAction[] = [];
   onChange = () => {};
   /** Called when the cursor reaches a failure, or runs to the end. */
   onVerdict = () => {};
@@ -48,7 +56,10 @@ export class Player {
   private unfinishedActions = 0;
   private frameRequest = 0;
 
-  constructor(first: Update) {
+  constructor(
+    private readonly server: Server,
+    first: Update,
+  ) {
     this.loaded = new LoadedRun(first);
     this.rebuild();
   }
@@ -102,6 +113,14 @@ export class Player {
     this.seek({ timeUs }, () => this.moveTo(cursorAtTime(this.model.events, timeUs)));
   }
 
+  /** Goes to the moment of a link, before the page is shown. It does not stop at a failure. */
+  async beginAt(wantedUs: number) {
+    const timeUs = Math.min(wantedUs, this.play.end_us);
+    await this.loadWhile(() => !this.isLoaded({ timeUs }));
+    this.rebuild();
+    this.cursor = cursorAtTime(this.model.events, timeUs);
+  }
+
   /** Follows a link or another view, and so does not stop at a failure. */
   seekEvent(event: number) {
     this.seek({ event }, () => (this.cursor = cursorAtEvent(this.model.events, event)));
@@ -135,18 +154,22 @@ export class Player {
   }
 
   save(what: Download) {
-    this.enqueue(() => download(what));
+    this.enqueue(() => this.server.download(what));
   }
 
   private async perform(request: ActRequest) {
     const failureBefore = this.play.failure_event;
-    const preview = await requestPreview(request);
+    const preview = await this.server.preview(request);
     if (preview) await this.showPreview(preview);
     const after = preview?.kept ?? request.after;
-    const update = await requestAction({ ...request, after }).catch(async (refusal: Error) => {
-      if (preview) await this.show(await requestEvents({ ...request, after }), request.time_us);
+    const update = await this.server.act({ ...request, after }).catch(async (refusal: Error) => {
+      if (preview)
+        await this.show(await this.server.events({ ...request, after }), request.time_us);
       throw refusal;
     });
+    const { action, time_us: timeUs } = request;
+    this.actions =
+      action.kind === "undo" ? this.actions.slice(0, -1) : [...this.actions, { timeUs, action }];
     await this.show(update, update.time_us ?? request.time_us);
     const failure = this.play.failure_event;
     if (failure && failure !== failureBefore && this.hasVerdict) this.stopAt(failure);
@@ -219,7 +242,7 @@ export class Player {
   }
 
   private async loadWhile(isNeeded: () => boolean) {
-    while (isNeeded()) this.loaded.merge(await requestEvents(this.loaded.nextRequest));
+    while (isNeeded()) this.loaded.merge(await this.server.events(this.loaded.nextRequest));
   }
 
   /** Shows what has been loaded. If the run has changed, the cursor goes to `timeUs`. */

@@ -1,11 +1,13 @@
-// What the page of `seedbed play` asks of its server (tools/cli/play), and what it gets back. All
-// addresses are relative to the page, whose own address holds the token.
+// What the page of `play` asks of its session (sim/play), and what it gets back. The session is in
+// the server of `seedbed play`, or in the worker of the static site. The server's addresses are
+// relative to the page, whose own address holds the token.
 //
 //   POST events      EventsRequest -> Update
 //   POST act         ActRequest    -> Update, or the status 409 with a Refusal
 //   POST preview     ActRequest    -> as for act, or null
 //   GET  reproducer  the run as a reproducer, to be saved
 //   GET  page        the run as an offline page, to be saved
+//        open        Opening       -> the run's title; only the worker knows it
 //
 // A preview changes nothing on the server. It has the first events that the same act will give,
 // with their version. Its PlayState is an estimate from the action on, and knows of no new failure.
@@ -17,6 +19,20 @@ import type { RunData } from "../data";
 export interface PlayData {
   kind: "play";
   title: string;
+}
+
+/** The run with which the worker's session begins. */
+export interface Opening {
+  /** Of the scenario or the reproducer, whose file the worker reads from `file`. */
+  name: string;
+  file: string;
+  is_reproducer: boolean;
+  puzzle?: string;
+  seed: string;
+  mutant?: string;
+  set?: string[];
+  quiet_start: boolean;
+  revision: string;
 }
 
 export interface EventsRequest {
@@ -35,6 +51,14 @@ export type Action =
   | { kind: "cut"; nodes: string[]; others: string[]; permanent?: boolean }
   /** Sets a server's clock ahead, or back if `ms` is negative. */
   | { kind: "skew"; node: string; ms: number }
+  /** Makes the server's running Timer fire. */
+  | { kind: "timeout"; node: string }
+  /** Has an idle client send that RequestChoice to the server. */
+  | { kind: "request"; node: string; function: string; subject: string }
+  /** Takes the PlayRequest with that id out of the run. */
+  | { kind: "withdraw"; request: number }
+  /** Lets the clients wait for the user's requests, or follow their workload. */
+  | { kind: "clients"; wait?: boolean }
   /** Restarts, resumes or heals: it ends the PlayFault with that id now. */
   | { kind: "end"; fault: number }
   /** Takes the PlayFault with that id out of the run. */
@@ -72,17 +96,52 @@ export interface PlayFault {
   end_us: number | null;
 }
 
+/** An operation that the user can have a client send. */
+export interface RequestChoice {
+  function: string;
+  subject: string;
+  text: string;
+  /** The servers that take it. */
+  servers: string[];
+}
+
+/** A request of the user. An event is 0 if the run does not have it. */
+export interface PlayRequest {
+  id: number;
+  client: string;
+  server: string;
+  text: string;
+  time_us: number;
+  sent_event: number;
+  answer_event: number;
+  outcome: "ok" | "fail" | "info" | "";
+  answer: string;
+}
+
+export interface BrokenCheck {
+  event: number;
+  name: string;
+  message: string;
+}
+
 /** An explanation to show while the page is in that interval, such as that of a stall. */
 export interface Note {
   begin_us: number;
-  end_us: number;
+  /** Excluded. Null if its cause lasts. */
+  end_us: number | null;
   text: string;
 }
 
 export interface Puzzle {
   name: string;
+  title: string;
   task: string;
+  warm_up: boolean;
   hints: string[];
+  /** The steps towards the goal, in order. `event` meets one, and is 0 if none does. */
+  conditions: { text: string; event: number }[];
+  /** What has happened, for a puzzle that is solved. */
+  explanation: string;
   /** The event at which the checks count the puzzle as solved; 0 if they do not. */
   solved_event: number;
 }
@@ -97,7 +156,12 @@ export interface PlayState {
   last_event: number;
   /** Where a check first fails; 0 if none does. */
   failure_event: number;
+  /** In the order of their events. */
+  broken_checks: BrokenCheck[];
   faults: PlayFault[];
+  requests: PlayRequest[];
+  request_choices: RequestChoice[];
+  clients_wait: boolean;
   notes: Note[];
   mutant: string;
   /** Empty in a puzzle, whose planted bug is fixed. */

@@ -47,6 +47,24 @@ function MutantChoice({ player }: { player: Player }) {
   );
 }
 
+function ClientsChoice({ player }: { player: Player }) {
+  const { clients_wait, request_choices, puzzle } = player.play;
+  if (puzzle || (request_choices.length === 0 && !clients_wait)) return null;
+  const { pendingAction } = player;
+  return (
+    <label title="The clients send only your requests until the faults end">
+      <input
+        type="checkbox"
+        checked={pendingAction?.kind === "clients" ? !!pendingAction.wait : clients_wait}
+        onChange={({ currentTarget }) =>
+          player.act({ kind: "clients", wait: currentTarget.checked })
+        }
+      />{" "}
+      Clients wait
+    </label>
+  );
+}
+
 export function Transport({ player }: { player: Player }) {
   const { isRunning, cursor, play, speed } = player;
   // Rendering an open list on every frame would reset the user's choice.
@@ -91,6 +109,7 @@ export function Transport({ player }: { player: Player }) {
       <span role="timer">{preciseSeconds(Math.floor(cursor.timeUs) / 1000)}</span>
       <TimeField player={player} />
       <span class="spacer" />
+      <ClientsChoice player={player} />
       <MutantChoice player={player} />
       <button
         {...shortcut("u", "Undo the last action")}

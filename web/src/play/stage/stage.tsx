@@ -5,6 +5,7 @@ import { HEIGHT, WIDTH, layOutStage } from "./layout";
 import { Links } from "./links";
 import { Messages } from "./messages";
 import { StageNode } from "./node";
+import { Timers } from "./timers";
 
 export function Stage(props: SelectionProps) {
   const { model, cursor } = props.player;
@@ -23,6 +24,7 @@ export function Stage(props: SelectionProps) {
   return (
     <svg class="stage" viewBox={`0 0 ${WIDTH} ${HEIGHT}`} role="group" aria-label="Nodes">
       {network}
+      <Timers player={props.player} layout={layout} />
       <Messages {...props} layout={layout} />
     </svg>
   );

@@ -1,0 +1,34 @@
+#include "sim/report/run_input.h"
+
+#include "sim/explore/reproducer/roles.h"
+#include "sim/run/plan/requests.h"
+#include "sim/run/script.h"
+#include "sim/run/simulation.h"
+
+namespace seedbed {
+
+ReportInput input_of_run(const Scenario& scenario, const RunResult& result,
+                         std::span<const StoredEvent> events, const run::Script* script) {
+  const Setup planned = make_setup(scenario);
+  const Setup present = make_setup(scenario, script);
+  return {.result = result,
+          .protocol = *scenario.protocol,
+          .node_names = node_names(scenario),
+          .parts = roles_in_run(scenario, script),
+          .servers = planned.servers.size(),
+          .events = events,
+          .schedule = script == nullptr ? std::vector<std::string>() : schedule_of(*script),
+          .services = planned.services.size(),
+          .absent_servers = planned.servers.size() - present.servers.size(),
+          .absent_clients = planned.clients.size() - present.clients.size()};
+}
+
+std::vector<std::string> schedule_of(const run::Script& script) {
+  std::vector<std::string> lines;
+  for (const auto& fault : script.fault()) lines.push_back(in_words(fault));
+  for (const auto& choice : script.choice()) lines.push_back(in_words(choice));
+  for (const auto& request : script.request()) lines.push_back(in_words(request));
+  return lines;
+}
+
+}  // namespace seedbed

@@ -1,0 +1,29 @@
+// What reproducers and traces ask of the host about users' programs. A browser runs none. The
+// functions that every run reaches answer as they do for a built-in system, and no run reaches the
+// others.
+#include "sim/child/secrets/secrets.h"
+#include "sim/core/check.h"
+#include "sim/explore/reproducer/replay/byte_comparison.h"
+#include "sim/explore/reproducer/replay/manifest.h"
+#include "sim/explore/reproducer/replay/program_paths.h"
+
+namespace seedbed {
+namespace {
+
+[[noreturn]] void refuse_programs() { throw ConfigError("A browser cannot run programs."); }
+
+}  // namespace
+
+std::string masked(std::string text) { return text; }
+ProgramOutput output_of_run(const Scenario&, const RunResult&) { return nullptr; }
+
+trace::OutputDigest digest_of(const guest::OutputLog&, const RunResult&, size_t) {
+  refuse_programs();
+}
+trace::Manifest manifest_of_run(const Scenario&, const RunResult&) { refuse_programs(); }
+std::string to_text(const trace::Manifest&) { refuse_programs(); }
+void start_paths_here(Reproducer&, const explore::ProgramFolder*, const std::string&) {
+  refuse_programs();
+}
+
+}  // namespace seedbed
