@@ -56,5 +56,6 @@ consumer_test(InstallsFromAWheelAndAGitUrl LABELS slow
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/wheel ${PROJECT_BINARY_DIR})
 if(SEEDBED_SLOW_TESTS)
   add_custom_target(consumer_programs ALL DEPENDS seedbed_for_programs seedbed_with_raft
-    seedbed_with_raft_lean seedbed_without_protocols seedbed_without_protocols_lean)
+    seedbed_with_raft_lean seedbed_with_raft_play seedbed_without_protocols
+    seedbed_without_protocols_lean seedbed_without_protocols_play)
 endif()

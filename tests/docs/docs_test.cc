@@ -58,6 +58,7 @@ TEST(Pages, HaveNoDeadLinks) {
 TEST(Pages, ADeadLinkIsFoundWhereverItStands) {
   const auto exists = [](const std::string& path) { return path == "docs/a.md"; };
   EXPECT_EQ(dead_links("docs/b.md", "see [a](a.md) and [c](c.md).", exists).size(), 1u);
+  EXPECT_EQ(dead_links("docs/b.md", "[a](a.md \"?x\") [c](c.md \"?x\")", exists).size(), 1u);
   EXPECT_EQ(dead_links("README.md", "| x | [a](a.md) |", exists).size(), 1u);
   EXPECT_EQ(dead_links("README.md", "[a](docs/a.md#part) [up](docs/x/../a.md)", exists).size(), 0u);
   EXPECT_EQ(dead_links("docs/b.md", "[part](#part) [w](https://example.org/x)", exists).size(), 0u);

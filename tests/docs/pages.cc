@@ -38,7 +38,7 @@ std::string trimmed(std::string text) {
 
 std::vector<std::string> relative_links(std::string_view page) {
   static const Regex kCode("`[^`]*`");
-  static const Regex kLink(R"(\]\(([^)\s]+)\))");
+  static const Regex kLink(R"re(\]\(([^)\s]+)( "[^"]*")?\))re");
   std::vector<std::string> links;
   for (const std::string& line : prose_lines(page)) {
     const std::string text = kCode.replace(line, "code");

@@ -10,15 +10,17 @@ import { startProgram, startSimulator } from "../../tools/wasm/programs.mjs";
 const root = fileURLToPath(new URL("../..", import.meta.url));
 const programs = `${root}/build/wasm/build/bin`;
 const ask = await startSimulator(programs);
-const { systems } = JSON.parse(await ask("catalogue", { puzzles: "" }));
 
-for (const { name: system } of systems) {
+for (const system of ["raft", "two_phase_commit", "calvin", "saga", "crdt"]) {
   for (const file of readdirSync(`${root}/scenarios/${system}`)) {
     const name = `${system}/${file.replace(".textproto", "")}`;
     test(`${name} has the native hash`, async () => {
       const native = spawnSync(process.env.SEEDBED, ["run", name, "--seed", "1", "--json"]);
       const text = readFileSync(`${root}/scenarios/${system}/${file}`, "utf8");
-      assert.equal(await ask("hash", { name, text, seed: "1" }), JSON.parse(native.stdout).trace_hash);
+      assert.equal(
+        await ask("hash", { name, text, seed: "1" }),
+        JSON.parse(native.stdout).trace_hash,
+      );
     });
   }
 }

@@ -17,6 +17,12 @@ endfunction()
 seedbed_wasm_program(simulator seedbed_answer simulator.cc stand_ins.cc)
 target_link_libraries(simulator PRIVATE
   seedbed::play seedbed::registry nlohmann_json::nlohmann_json)
+# This saves a fourteenth of the download.
+set(features exception-handling bulk-memory sign-ext nontrapping-float-to-int mutable-globals
+  reference-types multivalue)
+list(TRANSFORM features PREPEND --enable-)
+add_custom_command(TARGET simulator POST_BUILD WORKING_DIRECTORY $<TARGET_FILE_DIR:simulator>
+  COMMAND wasm-opt -O1 --reorder-functions ${features} simulator.wasm -o simulator.wasm)
 
 seedbed_wasm_program(fiber_program use_stack ${PROJECT_SOURCE_DIR}/tests/wasm/fiber_program.cc)
 target_link_libraries(fiber_program PRIVATE seedbed::core)

@@ -30,7 +30,9 @@ async function startSimulator(load, module) {
   let failure = null;
   return async (name, request) => {
     if (failure) throw failure;
-    const texts = [name, JSON.stringify(request ?? {})].map((text) => program.stringToNewUTF8(text));
+    const texts = [name, JSON.stringify(request ?? {})].map((text) =>
+      program.stringToNewUTF8(text),
+    );
     // After a trap, the state of the simulator is unknown.
     const answer = await Promise.race([aborted, program._seedbed_answer(...texts)]).catch(
       (error) => {

@@ -2,8 +2,8 @@
 // calls. It adds these requests to those of sim/play/answers.h:
 //
 //   open         an `Opening` of web/src/play/requests.ts, with the texts of its files -> the title
-//   catalogue    {puzzles: TEXT} -> the systems and the puzzles, for the start page
-//   description  {name, text} -> the description of that scenario
+//   catalogue    {puzzles: TEXT} -> the protocols and the puzzles, for the start page
+//   describe     {name, text} -> the protocol and the description of that scenario
 //   start        the data of the start page -> its HTML
 //   hash         {name, text, seed} -> the trace hash of that scenario's run
 #include <fmt/format.h>
@@ -76,13 +76,19 @@ Opening opening_of(Runner& runner, const Json& request) {
   return open_scenario(runner, scenario, seed_in(request), options);
 }
 
-Json catalogue(const Json& request) {
-  Json listed{{"systems", Json::array()}, {"puzzles", Json::array()}};
+std::string describe_scenario(const Json& request) {
+  const Scenario scenario = scenario_in(request);
+  return json_text(
+      {{"protocol", scenario.protocol->name}, {"description", scenario.data.description()}});
+}
+
+std::string catalogue(const Json& request) {
+  Json listed{{"protocols", Json::array()}, {"puzzles", Json::array()}};
   for (const ProtocolSpec& protocol : protocols()) {
     Json bugs = Json::array();
     for (const MutantSpec& mutant : protocol.mutants)
       bugs.push_back({{"name", mutant.name}, {"wrong", mutant.wrong}});
-    listed["systems"].push_back({{"name", protocol.name}, {"bugs", std::move(bugs)}});
+    listed["protocols"].push_back({{"name", protocol.name}, {"bugs", std::move(bugs)}});
   }
   const Puzzles puzzles = puzzles_in(request);
   for (const Puzzle& puzzle : puzzles.puzzle()) {
@@ -91,7 +97,7 @@ Json catalogue(const Json& request) {
                                  {"scenario", puzzle.scenario()},
                                  {"warm_up", puzzle.warm_up()}});
   }
-  return listed;
+  return json_text(listed);
 }
 
 class Simulator {
@@ -103,11 +109,8 @@ class Simulator {
     if (name == "open") return with_request([this](const Json& request) { return open(request); });
     if (name == "hash") return with_request([this](const Json& request) { return hash(request); });
     if (name == "start") return with_request(live_page_html);
-    if (name == "catalogue")
-      return with_request([](const Json& request) { return json_text(catalogue(request)); });
-    if (name == "description")
-      return with_request(
-          [](const Json& request) { return scenario_in(request).data.description(); });
+    if (name == "catalogue") return with_request(catalogue);
+    if (name == "describe") return with_request(describe_scenario);
     if (session_ == nullptr) return refused(409, "No run has been opened.");
     return answer_request(*session_, name, body);
   }

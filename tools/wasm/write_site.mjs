@@ -1,7 +1,14 @@
 // Writes the static site from a build for WebAssembly. tools/dev/play_site calls it.
 //
 //   node write_site.mjs WORK SITE VERSION REVISION MANUAL
-import { copyFileSync, existsSync, mkdirSync, readFileSync, readdirSync, writeFileSync } from "node:fs";
+import {
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  readdirSync,
+  writeFileSync,
+} from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { gzipSync } from "node:zlib";
@@ -24,7 +31,10 @@ async function publishScenarios(system) {
   for (const file of readdirSync(join(root, "scenarios", system)).sort()) {
     const path = publish(join(root, "scenarios", system, file), `scenarios/${system}/${file}`);
     const name = `${system}/${file.replace(/[.]textproto$/, "")}`;
-    scenarios.push({ name, description: await ask("description", { name, text: read(root, path) }) });
+    scenarios.push({
+      name,
+      ...JSON.parse(await ask("describe", { name, text: read(root, path) })),
+    });
   }
   return scenarios;
 }
@@ -36,7 +46,11 @@ function publishBug(system, bug) {
 }
 
 function licenses() {
-  const emscripten = join(work, "toolchain/lib", readdirSync(join(work, "toolchain/lib")).find((name) => name.startsWith("emscripten")));
+  const emscripten = join(
+    work,
+    "toolchain/lib",
+    readdirSync(join(work, "toolchain/lib")).find((name) => name.startsWith("emscripten")),
+  );
   const files = {
     Seedbed: join(root, "LICENSE"),
     "Protocol Buffers": join(work, "sources/protobuf/LICENSE"),
@@ -47,16 +61,26 @@ function licenses() {
     musl: join(emscripten, "system/lib/libc/musl/COPYRIGHT"),
     "libc++": join(emscripten, "system/lib/libcxx/LICENSE.TXT"),
   };
-  return Object.entries(files).map(([name, file]) => `===== ${name} =====\n\n${read(file)}`).join("\n");
+  return Object.entries(files)
+    .map(([name, file]) => `===== ${name} =====\n\n${read(file)}`)
+    .join("\n");
 }
 
-const puzzles = publish(join(root, "exercises/puzzles.textproto"), "puzzles.textproto");
-const catalogue = JSON.parse(await ask("catalogue", { puzzles: read(site, puzzles) }));
-for (const system of catalogue.systems) {
-  system.scenarios = await publishScenarios(system.name);
-  system.bugs = system.bugs.map((bug) => publishBug(system.name, bug));
+const puzzleFile = publish(join(root, "exercises/puzzles.textproto"), "puzzles.textproto");
+const { protocols, puzzles } = JSON.parse(
+  await ask("catalogue", { puzzles: read(site, puzzleFile) }),
+);
+
+// A system is a folder of scenarios, which may be those of several protocols.
+const systems = [];
+for (const { name } of protocols.filter(({ name }) => existsSync(join(root, "scenarios", name)))) {
+  const scenarios = await publishScenarios(name);
+  const bugs = protocols
+    .filter((protocol) => scenarios.some((scenario) => scenario.protocol === protocol.name))
+    .flatMap((protocol) => protocol.bugs.map((bug) => publishBug(protocol.name, bug)));
+  systems.push({ name, scenarios, bugs });
 }
-const data = { kind: "site", title: "Play", version, revision, manual, ...catalogue };
+const data = { kind: "site", title: "Play", version, revision, manual, systems, puzzles };
 writeFileSync(join(site, "index.html"), await ask("start", data));
 writeFileSync(join(site, "licenses.txt"), licenses());
 const compressed = gzipSync(readFileSync(join(programs, "simulator.wasm")), { level: 9 });

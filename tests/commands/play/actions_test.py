@@ -1,12 +1,16 @@
 """What the actions of `seedbed play` do to a run."""
 
 import bisect
+import itertools
 import json
+import random
 import unittest
 
 from player import SECOND, Case, Refused, changes_in, data_of, events_in
 
 SHORT_RAFT = ("raft/calm", "--set", "faults.end_ms=4000", "--set", "workload.operations=40")
+TAUGHT = ("raft/calm", "raft/lease", "two_phase_commit/calm", "calvin/calm", "saga/calm", "crdt/cart")
+BLAMELESS = ("pass", "expected-weakness", "assumption-broken", "inconclusive")
 
 
 def of_kind(events, kind):
@@ -81,6 +85,9 @@ class Actions(Case):
                 (0, "end", {"fault": 0}, "not in effect"),
                 (2, "remove", {"fault": 1}, "no such fault"),
                 (2, "drop", {"event": 1}, "does not send"),
+                (2, "timeout", {"node": "n1"}, "n1 is down or paused already"),
+                (2, "request", {"node": "n2", "function": "put", "subject": "x"}, "cannot ask"),
+                (2, "withdraw", {"request": 1}, "no such request"),
                 (2, "mutant", {"name": "../x"}, "mutant")]:
             with self.assertRaisesRegex(Refused, f"409 .*{reason}"):
                 player.act(time * SECOND, kind, **fields)
@@ -100,13 +107,56 @@ class Actions(Case):
         self.assertEqual(player.state["notes"], [])
         for node in "n1", "n2":
             player.act(SECOND, "crash", node=node, permanent=True)
-        with self.assertRaisesRegex(Refused, "if n3 never comes back either"):
-            player.act(SECOND, "crash", node="n3", permanent=True)
         player.act(SECOND, "crash", node="n3")
-        beyond, stall = player.state["notes"]
-        self.assertIn("beyond what this system tolerates", beyond["text"])
+        player.act(3 * SECOND, "end", fault=2)
+        outage, stall = player.state["notes"]
+        self.assertIn("3 of 5 servers are down, and this system needs 3", outage["text"])
+        self.assertEqual((outage["begin_us"], outage["end_us"]), (SECOND + 1, 3 * SECOND + 1))
         self.assertIn("No request has succeeded", stall["text"])
         self.assertEqual(player.verdict()["name"], "pass")
+
+    def test_after_a_quiet_start_only_the_users_requests_are_sent(self):
+        player = self.play(*SHORT_RAFT, "--quiet-start")
+        self.assertEqual(of_kind(player.load(4 * SECOND - 1), "invoke"), [])
+        follower = "n1" if player.leader(SECOND) != "n1" else "n2"
+        self.act_as_previewed(player, SECOND, "request", node=follower, function="put", subject="k1")
+        player.act(2 * SECOND, "request", node=follower, function="get", subject="k1")
+        put, get = player.state["requests"]
+        self.assertIn(put["text"].split('"')[1], get["answer"])
+        sent = of_kind(player.load()[get["sent_event"]:], "send")
+        self.assertEqual(next(one.peer for one in sent if one.node == get["client"]), follower)
+        self.assertEqual(len(of_kind(player.load(4 * SECOND - 1), "invoke")), 2)
+        self.assert_replays(player)
+        player.act(3 * SECOND, "withdraw", request=put["id"])
+        self.assertNotIn('"', player.state["requests"][0]["answer"])
+        player.act(0, "clients", wait=False)
+        self.assertGreater(len(of_kind(player.load(4 * SECOND - 1), "invoke")), 40)
+
+    def test_a_wrong_request_in_a_reproducer_is_named(self):
+        player = self.play(*SHORT_RAFT)
+        player.act(SECOND, "request", node="n1", function="get", subject="k1")
+        for right, wrong, message in [('"get"', '"fly"', "cannot ask for fly k1"),
+                                      ('server: "n1"', 'server: "c6"', "c6 does not take"),
+                                      ('at: "1', 'at: "x1', "is not a time")]:
+            (self.folder / "edited.repro").write_text(player.reproducer().replace(right, wrong))
+            self.assertIn(message, " ".join(self.seedbed("replay", "edited.repro").stderr.split()))
+
+    def test_the_server_whose_timer_is_fired_wins_the_first_election(self):
+        player = self.play(*SHORT_RAFT)
+        for node in "n1", "n2":
+            player.act(20_000, "timeout", node=node)
+            self.assertEqual(player.leader(SECOND), node)
+            self.assert_replays(player)
+            player.act(0, "undo")
+
+    def test_a_failure_begins_with_the_first_broken_check(self):
+        player = self.play("--puzzle", "raft-lost-entry")
+        for node in "n1", "n2", "n3":
+            player.act(SECOND, "crash", node=node)
+        first = player.state["broken_checks"][0]
+        self.assertEqual(first["event"], player.state["failure_event"])
+        self.assertLessEqual(first["event"], player.state["puzzle"]["solved_event"])
+        self.assertRegex(first["message"], r"lost committed entries: it ends at index \d+")
 
     def test_a_lack_of_progress_after_a_permanent_cut_gets_a_warning(self):
         player = self.play("two_phase_commit/calm", *SHORT_RAFT[1:])
@@ -171,8 +221,8 @@ class Actions(Case):
         self.assertEqual(player.state["failure_event"], 0)
 
 
-class Systems(Case):
-    def test_every_system_takes_the_actions_and_replays_them(self):
+class SystemsCase(Case):
+    def scenario_of_each_system(self):
         scenarios = {}
         for row in json.loads(self.seedbed("list", "scenarios", "--json").stdout):
             system, _, name = row["scenario"].partition("/")
@@ -180,7 +230,12 @@ class Systems(Case):
                 scenarios[system] = row["scenario"]
         del scenarios["servers"], scenarios["maelstrom"]
         self.assertGreater(len(scenarios), 20)
-        for scenario in scenarios.values():
+        return scenarios.values()
+
+
+class Systems(SystemsCase):
+    def test_every_system_takes_the_actions_and_replays_them(self):
+        for scenario in self.scenario_of_each_system():
             with self.subTest(scenario):
                 player = self.play(scenario)
                 arrival = of_kind(player.load(400_000), "receive")[-1]
@@ -190,6 +245,38 @@ class Systems(Case):
                 self.act_as_previewed(player, 400_000, "crash", node="n1")
                 self.assertNotIn(player.verdict()["name"], ("violation", "liveness"))
                 self.assert_replays(player)
+
+
+class Students(SystemsCase):
+    """No action of a student makes correct code fail."""
+
+    def test_any_server_of_any_system_can_be_lost_for_good(self):
+        for scenario in self.scenario_of_each_system():
+            player = self.play(scenario, "--set", "workload.operations=40")
+            for node in [one["name"] for one in player.run["nodes"] if one["is_server"]]:
+                with self.subTest(scenario=scenario, node=node):
+                    player.act(200_000, "crash", node=node, permanent=True)
+                    self.assertIn(player.verdict()["name"], BLAMELESS)
+                    player.act(0, "undo")
+
+    def test_random_requests_timeouts_and_losses(self):
+        draw = random.Random(1)
+        for scenario, start in itertools.product(TAUGHT, [(), ("--quiet-start",)]):
+            player = self.play(scenario, *SHORT_RAFT[1:], *start)
+            for _ in range(20):
+                choice = draw.choice(player.state["request_choices"])
+                server = draw.choice([one["name"] for one in player.run["nodes"] if one["is_server"]])
+                kind, fields = draw.choices([
+                    ("request", {"node": draw.choice(choice["servers"]),
+                                 "function": choice["function"], "subject": choice["subject"]}),
+                    ("timeout", {"node": server}),
+                    ("crash", {"node": server, "permanent": True})], [6, 6, 1])[0]
+                try:
+                    player.act(draw.randrange(2 * SECOND), kind, **fields)
+                except Refused as refusal:
+                    self.assertIn("down or paused already", str(refusal))
+                self.assertIn(player.verdict()["name"], BLAMELESS, player.reproducer())
+            self.assert_replays(player)
 
 
 class Openings(Case):

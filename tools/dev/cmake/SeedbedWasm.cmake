@@ -3,7 +3,7 @@
 # libraries that are only headers in include/.
 enable_language(C)
 set(sources ${SEEDBED_WASM_SOURCES})
-set(SEEDBED_PROTOCOLS raft two_phase_commit calvin saga crdt CACHE STRING "The site's systems")
+set(SEEDBED_PROTOCOLS raft two_phase_commit calvin saga crdt crdt_counter CACHE STRING "" FORCE)
 add_compile_options(-fwasm-exceptions)
 add_link_options(-fwasm-exceptions)
 

@@ -1,7 +1,7 @@
 // The data in the page of the static site. tools/wasm/write_site.mjs makes it.
 
 export interface System {
-  /** The protocol's name, as in "raft". */
+  /** Its folder of scenarios, as in "raft". */
   name: string;
   scenarios: { name: string; description: string }[];
   /** `file` is a reproducer in which the bug shows. */

@@ -38,7 +38,7 @@ export function StageNode({
       onKeyDown={({ key }) => key === "Enter" && choose()}
     >
       <title>{description}</title>
-      <circle class="halo" r={radius + 5} />
+      <circle class="halo" r={radius + 6} />
       <circle class={is_server ? "disc" : "disc thin"} r={radius} />
       <text
         class="name"

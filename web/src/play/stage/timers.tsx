@@ -13,7 +13,7 @@ export function Timers({ player, layout }: { player: Player; layout: Layout }) {
           key={node}
           class="stage-timer"
           data-timer={name}
-          r={radius + 3}
+          r={radius + 2}
           transform={`translate(${x} ${y}) rotate(-90)`}
           pathLength={1}
           stroke-dasharray={`${timer.share} 1`}
