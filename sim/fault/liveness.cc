@@ -154,7 +154,14 @@ void Injector::leave_out_who_is_cut_off(const std::vector<NodeId>& lost) {
   }
   const size_t survived = promised.servers_lost.value_or(promised.servers_down);
   remains.least = topology.servers.size() - std::min(survived, topology.servers.size() - 1);
-  for (const NodeId node : cut_off(remains)) {
+  std::vector<NodeId> excused = cut_off(remains);
+  // A protocol's checks may account for lost links, but not for more lost servers than it allows.
+  if (promised.servers_lost && lost.size() > survived) {
+    for (const NodeId client : topology.clients) {
+      if (!contains(excused, client)) excused.push_back(client);
+    }
+  }
+  for (const NodeId node : excused) {
     announce_outside(node, Fate::kCutOff);
     if (contains(topology.clients, node)) clients_outside_.push_back(node);
   }
