@@ -16,6 +16,7 @@ from urllib.parse import urlsplit
 
 SEEDBED = os.environ["SEEDBED"]
 SECOND = 1_000_000
+LISTED_MESSAGES = 40  # as in web/src/play/message_list.tsx
 
 Event = namedtuple("Event", "index time kind node peer label text origin")
 Change = namedtuple("Change", "event node group name value")
@@ -92,6 +93,21 @@ class Player:
     def act(self, time, kind, **fields):
         self.load(time)
         return self.post("act", time_us=time, action={"kind": kind, **fields})
+
+    def latest_send(self, time, message):
+        """`message` is "SENDER RECEIVER LABEL". The page must list it at that time."""
+        sends = [event for event in self.load(time) if event.kind == "send"]
+        for send in reversed(sends[-LISTED_MESSAGES:]):
+            if f"{send.node} {send.peer} {send.label}" == message:
+                return send
+        raise LookupError(f"the page lists no message {message} at {time} us")
+
+    def perform(self, step):
+        """Takes a step of solutions.json, which names a message instead of its event."""
+        action = dict(step["action"])
+        if "message" in action:
+            action["event"] = self.latest_send(step["time_us"], action.pop("message")).index
+        return self.act(step["time_us"], **action)
 
     def preview(self, time, kind, **fields):
         self.load(time)
