@@ -129,6 +129,11 @@ class SuiteHunt {
       return (record.time + cost() * queued) * (is_sequential ? kWeightOfSequentialTest : 1);
     }
 
+    // While it has only failed: how many further seeds it may need, beside those in jobs.
+    int64_t seeds_to_give_up() const {
+      return static_cast<int64_t>(kEnoughFailures - round.failures) - queued;
+    }
+
     TestRecord& record;
     Round round;
     int64_t queued = 0;         // its seeds in jobs
@@ -220,8 +225,8 @@ class SuiteHunt {
   bool wants_seeds(const Entry& entry) const {
     const TestRecord& record = entry.record;
     const Round& round = entry.round;
-    const bool has_failed_enough =
-        round.failures >= kEnoughFailures && (!round.has_passed || !plan_.has_seed_limit);
+    const bool has_failed_enough = round.failures >= kEnoughFailures && !plan_.has_seed_limit;
+    if (!round.has_passed && entry.seeds_to_give_up() <= 0) return false;
     // An inconclusive seed is as a rule an expensive one, and others like it would follow.
     return !round.waiting.empty() && !(record.is_skipped && record.runs == 0) && !record.gap &&
            !record.difference && !has_failed_enough;
@@ -279,7 +284,7 @@ class SuiteHunt {
     const uint64_t batches = kUsualJobTime / (entry.cost() * kSeedsOfBatch + 1ms);
     uint64_t count = kSeedsOfBatch - (first - 1) % kSeedsOfBatch + batches / 2 * kSeedsOfBatch;
     // A test that has only failed so far may need no more than a few seeds.
-    if (!round.has_passed) count = kEnoughFailures - round.failures % kEnoughFailures;
+    if (!round.has_passed) count = entry.seeds_to_give_up();
     if (plan_.search.hunt.time)
       count = std::min<uint64_t>(
           count, std::max(share_of(entry), kUsualJobTime / 10) / (entry.cost() + 1ms));
