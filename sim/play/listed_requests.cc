@@ -1,5 +1,7 @@
 #include "sim/play/listed_requests.h"
 
+#include <fmt/format.h>
+
 #include <utility>
 #include <vector>
 
@@ -42,6 +44,13 @@ Json request_json(const PlayedRun& run, const run::Request& line, const StoredEv
           {"answer", answer == nullptr ? "" : printable(answer->caption)}};
 }
 
+// Operations in words give only the number of the accounts that they read.
+std::string text_of_choice(const RequestChoice& choice) {
+  const Operation& operation = choice.operation;
+  return operation.function == kReadAll ? fmt::format("{}({})", kReadAll, choice.subject)
+                                        : to_string(operation);
+}
+
 }  // namespace
 
 Json listed_requests(const PlayedRun& run) {
@@ -68,7 +77,7 @@ Json offered_requests(const PlayedRun& run) {
     for (const NodeId server : choice.servers) servers.push_back(node_name(run.input(), server));
     list.push_back({{"function", choice.operation.function},
                     {"subject", choice.subject},
-                    {"text", printable(to_string(choice.operation))},
+                    {"text", printable(text_of_choice(choice))},
                     {"servers", std::move(servers)}});
   }
   return list;

@@ -131,6 +131,10 @@ std::vector<Note> notes_on(const PlayedRun& run, const std::vector<ListedFault>&
     promised.budgets.push_back({.servers = setup.servers, .servers_down = promised.servers_down});
   for (const ServerBudget& budget : promised.budgets) add_outages(run, budget, notes);
   add_losses(run, faults, notes);
+  if (run.wanted().script.clients_wait() && run.wanted().script.request().empty()) {
+    notes.push_back({kStart, run.end_of_faults(),
+                     "The clients wait for you. Select a server, and press Request."});
+  }
   // What a clock or a disk has done wrong can show at any later time.
   for (const BrokenAssumption& broken : run.result().broken_assumptions) {
     if (broken.assumption == Assumption::kServersUp) continue;

@@ -30,6 +30,9 @@ Json puzzle_json(const Puzzle& puzzle, const PlayedRun& run) {
       solved = event_of(check, run);
   }
   const std::vector<EventIndex> met = conditions_met(puzzle, run);
+  // A check may point to an earlier event than the one that completes the story.
+  if (solved != kNoEvent && !met.empty() && std::ssize(met) == puzzle.condition_size())
+    solved = std::max(solved, met.back());
   Json conditions = Json::array();
   for (const Condition& condition : puzzle.condition()) {
     const size_t position = conditions.size();

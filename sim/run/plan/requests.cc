@@ -6,6 +6,7 @@
 #include <map>
 #include <utility>
 
+#include "sim/core/join.h"
 #include "sim/run/defaults.h"
 #include "sim/run/script.h"
 #include "sim/run/simulation.h"
@@ -16,6 +17,11 @@ namespace {
 // Enough to meet the rarest function of a workload with each of a few keys.
 constexpr uint64_t kDrawnOperations = 600;
 constexpr size_t kChoicesOfAFunction = 24;
+
+std::string subject_of_operation(const Operation& operation) {
+  if (!operation.key.empty()) return operation.key;
+  return operation.accounts.empty() ? to_string(operation) : join_with(operation.accounts, ",");
+}
 
 }  // namespace
 
@@ -32,7 +38,7 @@ std::vector<RequestChoice> request_choices(const Scenario& resolved, const Setup
     const Operation operation = workload->next(number);
     auto& by_subject = by_function[operation.function];
     if (by_subject.size() < kChoicesOfAFunction)
-      by_subject.emplace(operation.key.empty() ? to_string(operation) : operation.key, operation);
+      by_subject.emplace(subject_of_operation(operation), operation);
   }
   std::vector<RequestChoice> offered;
   for (const auto& [function, by_subject] : by_function) {

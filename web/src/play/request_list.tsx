@@ -27,8 +27,14 @@ export function SendRequest({ player, node }: { player: Player; node: string }) 
         value={choice && nameOf(choice)}
         onChange={({ currentTarget }) => setWanted(currentTarget.value)}
       >
-        {choices.map((one) => (
-          <option value={nameOf(one)}>{one.text}</option>
+        {[...new Set(choices.map((one) => one.function))].map((name) => (
+          <optgroup label={name}>
+            {choices
+              .filter((one) => one.function === name)
+              .map((one) => (
+                <option value={nameOf(one)}>{one.text}</option>
+              ))}
+          </optgroup>
         ))}
       </select>
     ),
