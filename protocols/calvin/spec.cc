@@ -288,6 +288,7 @@ ProtocolSpec spec() {
   spec.make_process = make_process;
   spec.make_client = make_client;
   spec.entry_servers = entry_servers;
+  spec.orders = {std::string(kTimeOut)};
   spec.checks =
       join_checks({checks_of_the_order(), checks_of_workloads(spec.workloads, as_promised),
                    raft::group_checks(groups_of)});

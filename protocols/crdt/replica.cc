@@ -4,6 +4,8 @@
 //   3. log_ holds every update of shown_ that is not in log_.forgotten().
 #include "protocols/crdt/replica.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <chrono>
 #include <utility>
@@ -58,7 +60,9 @@ Replica::Replica(Env& env, ReplicaOptions options)
       log_(options_.most_kept),
       waiting_(options_.most_waiting),
       has_unsaved_(env.scheduler()),
-      has_saved_(env.scheduler()) {
+      has_saved_(env.scheduler()),
+      peers_(options_.replicas) {
+  std::erase(peers_, env.self());
   if (options_.clocks) clock_.emplace(options_.rules.clock_entry(env.self(), env.incarnation()));
 }
 
@@ -284,26 +288,31 @@ void Replica::replay(const wire::Logged& logged) {
 // --- Anti-entropy ---
 
 void Replica::keep_gossiping() {
-  std::vector<NodeId> peers = options_.replicas;
-  std::erase(peers, env_.self());
-  for (uint64_t round = 0;; ++round) {
+  const uint64_t fiber = ++gossip_fibers_;
+  for (;;) {
+    if (timer_.is_enabled())
+      timer_.show(RunningTimer{.name = "gossip", .due = env_.now() + options_.gossip_interval});
     env_.sleep(options_.gossip_interval);
-    for (const NodeId replica : std::exchange(to_retire_, {})) retire(replica);
-    if (round % kReportEvery == 0) {
-      prune_log();
-      report(unreported_objects());
-    }
-    if (peers.empty() || env_.buggify(kSilent)) continue;
-    const NodeId partner = peers[env_.random(kPartner, peers.size())];
-    const bool is_old = options_.version == Version::k1;
-    const bool sends_state = is_old || of_version_1_.contains(partner) ||
-                             options_.synchronisation == wire::WHOLE_STATE ||
-                             env_.buggify(kTellAll);
-    wire::Gossip gossip = is_old ? wire::Gossip() : acknowledgement();
-    gossip.set_asks(!sends_state);
-    if (sends_state) store(shown_, gossip.mutable_state());
-    send(partner, std::move(gossip));
+    if (fiber != gossip_fibers_) return;
+    start_round();
   }
+}
+
+void Replica::start_round() {
+  for (const NodeId replica : std::exchange(to_retire_, {})) retire(replica);
+  if (rounds_++ % kReportEvery == 0) {
+    prune_log();
+    report(unreported_objects());
+  }
+  if (peers_.empty() || env_.buggify(kSilent)) return;
+  const NodeId partner = peers_[env_.random(kPartner, peers_.size())];
+  const bool is_old = options_.version == Version::k1;
+  const bool sends_state = is_old || of_version_1_.contains(partner) ||
+                           options_.synchronisation == wire::WHOLE_STATE || env_.buggify(kTellAll);
+  wire::Gossip gossip = is_old ? wire::Gossip() : acknowledgement();
+  gossip.set_asks(!sends_state);
+  if (sends_state) store(shown_, gossip.mutable_state());
+  send(partner, std::move(gossip));
 }
 
 wire::Gossip Replica::acknowledgement() const {
@@ -461,6 +470,11 @@ void Replica::learn(const Store& theirs, Keys* changed) {
 
 void Replica::operate(std::string_view order, NodeId about) {
   if (order == "remove_server" && about != env_.self()) to_retire_.insert(about);
+  if (order != kTimeOut || about != env_.self() || gossip_fibers_ == 0) return;
+  env_.spawn("gossip", [this] {
+    start_round();
+    keep_gossiping();
+  });
 }
 
 // Records the removal in a replicated set, so that replicas that missed the order learn of it too.
@@ -530,8 +544,17 @@ Replica::Keys Replica::unreported_objects() {
 
 void Replica::refresh_object(const std::string& key) {
   const uint64_t share = share_of(key);
-  hash_ += share - std::exchange(shares_[key], share);
+  const uint64_t before = std::exchange(shares_[key], share);
+  hash_ += share - before;
   if (key == kRetired) retired_ = GrowOnlySet(shown_, kRetired).elements();
+  if (timer_.is_enabled() && share != before) show_object(key);
+}
+
+void Replica::show_object(const std::string& key) {
+  constexpr size_t kMaxValueBytes = 200;
+  show_state(
+      env_, fmt::format(R"({{"replicated_key":{},"versions":[{{"value":{}}}]}})", shown_string(key),
+                        shown_string(value_of(shown_, key), kMaxValueBytes)));
 }
 
 void Replica::report(const Keys& changed) {

@@ -28,6 +28,7 @@
 #include "protocols/parts/storage/wal.h"
 #include "sim/core/wait.h"
 #include "sim/world/process.h"
+#include "sim/world/shown_state.h"
 
 namespace seedbed::crdt {
 
@@ -57,7 +58,7 @@ class Replica final : public Process {
   // Blocks until the state is recovered from the disk. No request is served before that.
   void start() override;
   // Handles the order remove_server: this replica stops retaining updates for the node `about`. If
-  // that node returns, it takes a new name.
+  // that node returns, it takes a new name. The order kTimeOut starts the next round of gossip now.
   void operate(std::string_view order, NodeId about) override;
 
  private:
@@ -88,7 +89,9 @@ class Replica final : public Process {
   void show(const std::vector<Record>& records);
   void checkpoint();
 
+  // The fiber that starts rounds of gossip, until an early timeout replaces it.
   void keep_gossiping();
+  void start_round();
   void retire(NodeId replica);
   // True if an operator has removed `replica`, so that no updates are retained for it.
   bool is_retired(NodeId replica) const;
@@ -120,6 +123,8 @@ class Replica final : public Process {
   void report(const Keys& changed);
   // Updates hash_, shares_ and retired_ after the object `key` has changed in shown_.
   void refresh_object(const std::string& key);
+  // Reports the value of the object `key` to the page's picture.
+  void show_object(const std::string& key);
   Keys all_objects() const;
   // The objects whose state is not the one last reported, although no update has named them since.
   Keys unreported_objects();
@@ -159,6 +164,10 @@ class Replica final : public Process {
   std::vector<std::string> retired_;        // the names of removed replicas
   wire::Shown report_;                      // reused to avoid allocations
   VersionVector audited_;                   // the version at which unreported_objects() last looked
+  std::vector<NodeId> peers_;
+  uint64_t rounds_ = 0;         // of gossip
+  uint64_t gossip_fibers_ = 0;  // how many have started; only the last one continues
+  ShownTimer timer_{env_};
 };
 
 }  // namespace seedbed::crdt

@@ -377,7 +377,7 @@ ProtocolSpec spec() {
   spec.earlier = {
       {"1", "gossip sends the full state, not deltas",
        [](Env& env, const Setup& setup) { return make_process(env, setup, Version::k1); }}};
-  spec.orders = {"remove_server"};
+  spec.orders = {"remove_server", std::string(kTimeOut)};
   spec.make_client = [](Env& env, const Setup& setup) -> std::unique_ptr<Client> {
     auto client = std::make_unique<ObjectClient>(env, setup.servers,
                                                  setup.options_as<wire::Options>().carts());

@@ -8,8 +8,13 @@
 //  5. A departed server has no objects.
 #include "protocols/dynamo/replica.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <utility>
+
+#include "sim/core/join.h"
+#include "sim/world/shown_state.h"
 
 namespace seedbed::dynamo {
 namespace {
@@ -34,7 +39,32 @@ bool Replica::recover() {
   membership_ = state().membership;
   rebuild_ring();
   if (!rules_.hands_off_recovered_objects()) foreign_keys_.clear();
+  if (shows_details_) {
+    for (const auto& [key, object] : state().objects) show_object(key);
+  }
   return true;
+}
+
+void Replica::show_object(const std::string& key) {
+  constexpr size_t kMaxVersions = 8;
+  constexpr size_t kMaxVectorBytes = 200;
+  const Object& object = state().object(key);
+  std::vector<std::string> versions;
+  for (const Version& version : object.versions) {
+    if (versions.size() == kMaxVersions) break;
+    const VersionVector& seen = version.clock.seen;
+    versions.push_back(
+        fmt::format(R"({{"value":{},"dot":"{}","after":{}}})",
+                    shown_string(version.value ? value_text(*version.value) : "tombstone"),
+                    to_string(version.clock.dot),
+                    shown_string(seen.empty() ? "" : to_string(seen), kMaxVectorBytes)));
+  }
+  std::vector<std::string> hints;
+  for (const NodeId owner : object.hints) hints.push_back(fmt::format(R"("n{}")", number(owner)));
+  show_state(env_,
+             fmt::format(R"({{"replicated_key":{},"siblings":{},"versions":[{}],"hints":[{}]}})",
+                         shown_string(key), object.versions.size(), join_with(versions, ","),
+                         join_with(hints, ",")));
 }
 
 void Replica::merge_membership(const Counters& changes) {
@@ -74,6 +104,7 @@ void Replica::log_object(RecordType type, const wire::Object& record) {
   const std::string& key = record.key();
   machine_.change(type, record.SerializeAsString());
   index(key);
+  if (shows_details_) show_object(key);
   const auto last = last_dots_.find(key);
   if (last == last_dots_.end() || state().objects.contains(key)) return;
   if (last->second.replica == actor_ && rules_.renews_actor()) {

@@ -80,6 +80,8 @@ class Replica {
   void log_object(RecordType type, const wire::Object& record);
   void index(const std::string& key);
   void rebuild_ring();
+  // Reports the versions of `key` to the page's picture. Requires shows_details_.
+  void show_object(const std::string& key);
 
   Env& env_;
   const Cluster& cluster_;
@@ -94,6 +96,7 @@ class Replica {
   clocks::ReplicaId actor_;               // for keys that have no entry in last_dots_
   std::map<std::string, Dot> last_dots_;  // this incarnation's last write of each stored key
   uint32_t certifications_ = 0;           // in this incarnation
+  bool shows_details_ = env_.shows_details();
 };
 
 }  // namespace seedbed::dynamo

@@ -576,7 +576,7 @@ ProtocolSpec spec() {
     return std::make_unique<RaftCoverage>(std::move(reached));
   };
   spec.orders = {std::string(kTransferLeadership), std::string(kAddServer),
-                 std::string(kDemoteServer), std::string(kRemoveServer)};
+                 std::string(kDemoteServer), std::string(kRemoveServer), std::string(kTimeOut)};
   spec.leads = leads;
   spec.caption = caption;
   spec.content = content;

@@ -71,6 +71,15 @@ std::string in_words(const wire::ClientCommand::Request& request) {
   return command ? in_words(*command) : "";
 }
 
+struct BriefOperation {
+  std::string operator()(const Get& get) const { return "get " + get.key; }
+  std::string operator()(const Put& put) const { return put.key + "=" + put.value; }
+  std::string operator()(const Append& append) const { return append.key + "+=" + append.suffix; }
+  std::string operator()(const Cas& cas) const { return "cas " + cas.key; }
+  std::string operator()(const Delete& erase) const { return "del " + erase.key; }
+  std::string operator()(const Transaction& transaction) const { return in_words(transaction); }
+};
+
 std::string record(uint8_t type, std::string_view payload) {
   const std::optional<WalRecord> record = decode_record(type, payload);
   if (!record) return "";
@@ -133,6 +142,18 @@ std::string in_words(const WalEntry& entry) {
   if (entry.kind != EntryKind::kCommand) return text;
   const std::optional<Stamped> stamped = decode_stamped(entry.data);
   return stamped ? text + ": " + in_words(stamped->command) : text;
+}
+
+CommandText command_text(const Entry& entry) {
+  if (entry.kind == EntryKind::kNoOp) return {.brief = "no-op", .full = "a new leader's no-op"};
+  if (entry.kind == EntryKind::kConfiguration)
+    return {.brief = "members", .full = "a new configuration"};
+  const std::optional<Stamped> stamped = decode_stamped(entry.data);
+  if (!stamped) return {.brief = "?", .full = "an unknown command"};
+  const std::string full = in_words(stamped->command);
+  const auto* request = std::get_if<Request>(&stamped->command);
+  return {.brief = request == nullptr ? full : std::visit(BriefOperation(), request->operation),
+          .full = full};
 }
 
 std::string content(const TraceEvent& event) {

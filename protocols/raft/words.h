@@ -3,6 +3,7 @@
 
 #include <string>
 
+#include "protocols/raft/core/types.h"
 #include "protocols/raft/server/wal.h"
 #include "sim/core/event.h"
 
@@ -13,5 +14,12 @@ std::string content(const TraceEvent& event);
 
 // "entry 7 of t2: append k1 "c5.1"".
 std::string in_words(const WalEntry& entry);
+
+// The content of an entry, for the picture of the logs.
+struct CommandText {
+  std::string brief;  // k1=c5.1
+  std::string full;   // put k1 "c5.1"
+};
+CommandText command_text(const Entry& entry);
 
 }  // namespace seedbed::raft

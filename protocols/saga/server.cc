@@ -64,7 +64,10 @@ void Server::describe(StateFields& fields) const {
   for (auto& [name, value] : orchestrator_.fields()) fields.add(std::move(name), std::move(value));
 }
 
-void Server::operate(std::string_view order, NodeId /*about*/) {
+void Server::operate(std::string_view order, NodeId about) {
+  if (order == kTimeOut && about == env_.self()) {
+    if (const auto id = next_to_expire()) env_.spawn("deadline", [this, id] { expire(*id); });
+  }
   if (order != kWriteOffOrder || !options_.rules.obeys_operator()) return;
   env_.spawn("operator", [this] {
     const Effects settled = orchestrator_.write_off();
@@ -106,16 +109,41 @@ Result<wire::Order::Response> Server::on_order(const wire::Order::Request& reque
 }
 
 void Server::watch_deadline(const SagaId& id) {
-  env_.sleep(env_.buggify(kImpatient) ? options_.deadline / 20 : options_.deadline);
+  const Duration timeout = env_.buggify(kImpatient) ? options_.deadline / 20 : options_.deadline;
+  deadlines_[id] = {.name = "saga deadline", .due = env_.now() + timeout, .since = env_.now()};
+  if (timer_.is_enabled()) show_timer();
+  env_.sleep(timeout);
+  expire(id);
+}
+
+void Server::expire(const SagaId& id) {
+  deadlines_.erase(id);
   const Effects turned = orchestrator_.turn(id, "it took too long");
   if (!turned.records.empty()) env_.reached("saga.too_slow");
   carry_out(turned);
+}
+
+std::optional<SagaId> Server::next_to_expire() const {
+  std::optional<SagaId> next;
+  for (const auto& [id, saga] : orchestrator_.open()) {
+    const bool may_abort =
+        !saga.back() && options_.rules.may_turn(saga.past_pivot() || saga.at_pivot());
+    if (!may_abort || !deadlines_.contains(id)) continue;
+    if (!next || deadlines_.at(id).due < deadlines_.at(*next).due) next = id;
+  }
+  return next;
+}
+
+void Server::show_timer() {
+  const std::optional<SagaId> id = next_to_expire();
+  timer_.show(id ? std::optional(deadlines_.at(*id)) : std::nullopt);
 }
 
 // --- Services ---
 
 void Server::carry_out(const Effects& effects) {
   if (env_.shows_state()) show_sagas(env_, orchestrator_.open(), effects.records, shown_sagas_);
+  if (timer_.is_enabled()) show_timer();
   std::vector<journal::JournalRecord> records;
   records.reserve(effects.records.size());
   for (const Record& record : effects.records) {

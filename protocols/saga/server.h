@@ -11,6 +11,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -21,6 +22,7 @@
 #include "protocols/saga/rules.h"
 #include "protocols/saga/saga.pb.h"
 #include "sim/world/process.h"
+#include "sim/world/shown_state.h"
 
 namespace seedbed::saga {
 
@@ -49,6 +51,7 @@ class Server final : public Process {
   Server(Env& env, ServerOptions options, std::unique_ptr<journal::Journal> journal);
 
   void start() override;
+  // kTimeOut expires the next deadline of a saga that can still be aborted.
   void operate(std::string_view order, NodeId about) override;
 
  private:
@@ -63,6 +66,10 @@ class Server final : public Process {
   bool take_in(const Ask& ask, const Result<services::wire::Perform::Response>& response);
   // Blocks until the deadline of the saga `id`, and then aborts the saga if that is still possible.
   void watch_deadline(const SagaId& id);
+  void expire(const SagaId& id);
+  // The saga with the earliest deadline, of those that can still be aborted.
+  std::optional<SagaId> next_to_expire() const;
+  void show_timer();
   bool rebuild(const journal::JournalContents& contents);
   void describe(StateFields& fields) const;
 
@@ -71,6 +78,8 @@ class Server final : public Process {
   machine::MachineLog log_;
   Orchestrator orchestrator_;
   std::map<SagaId, Saga> shown_sagas_;  // as last reported to the page's picture
+  std::map<SagaId, RunningTimer> deadlines_;
+  ShownTimer timer_{env_};
 };
 
 }  // namespace seedbed::saga

@@ -143,7 +143,7 @@ ProtocolSpec orchestrated(std::string name, std::string summary) {
        "sagas are not isolated: others see a saga's reservations and its money in transit "
        "before it ends",
        std::nullopt}};
-  spec.orders = {std::string(kWriteOffOrder)};
+  spec.orders = {std::string(kWriteOffOrder), std::string(kTimeOut)};
   spec.leads = [](const TraceEvent& event) -> std::optional<bool> {
     if (payload_as<wire::Leads>(event) != nullptr) return true;
     return std::nullopt;

@@ -10,7 +10,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "protocols/parts/calls/quorum.h"
 #include "protocols/two_phase_commit/calls.h"
 #include "protocols/two_phase_commit/convert.h"
 #include "protocols/two_phase_commit/description.h"
@@ -264,22 +263,51 @@ wire::Prepare::Request Coordinator::prepare_request(const Transaction& transacti
 // Phase 1. One NO is enough, and so is silence.
 bool Coordinator::vote(const Transaction& transaction) {
   const Duration wait = env_.buggify(kImpatient) ? kAnswerTime : options_.vote_wait;
-  std::vector<NodeId> voters;
-  std::map<NodeId, wire::Prepare::Request> requests;
+  const auto poll = std::make_shared<Poll>(transaction.id, env_.scheduler());
+  poll->timer = {.name = "vote", .due = env_.now() + wait, .since = env_.now()};
   for (const Part& part : transaction.parts) {
-    voters.push_back(part.participant);
-    requests.emplace(part.participant, prepare_request(transaction, part));
+    poll->requests.emplace(part.participant, prepare_request(transaction, part));
+    env_.spawn("vote", [this, poll, voter = part.participant] { ask_for_vote(*poll, voter); });
   }
-  auto ask = [this, id = transaction.id, requests = std::move(requests),
-              deadline = env_.now() + wait](NodeId voter) {
-    const auto vote = call_until<wire::Prepare>(env_, directory_, kRepeatPause, voter, deadline,
-                                                [&] { return requests.at(voter); });
-    if (vote) show_received_vote(env_, id, voter, vote->vote());
-    return vote && vote->vote() != wire::VOTE_NO ? std::optional(voter) : std::nullopt;
-  };
-  if (calls::gather(env_, "vote", voters, voters.size(), std::move(ask))) return true;
+  polls_.push_back(poll);
+  if (timer_.is_enabled()) show_timer();
+  while (poll->in_favour < transaction.parts.size() && !poll->has_failed) poll->changed.wait();
+  std::erase(polls_, poll);
+  if (timer_.is_enabled()) show_timer();
+  if (poll->in_favour == transaction.parts.size()) return true;
   env_.reached("two_phase_commit.voted_down");
   return false;
+}
+
+void Coordinator::ask_for_vote(Poll& poll, NodeId voter) {
+  const auto vote = call_until<wire::Prepare>(env_, directory_, kRepeatPause, voter, poll.timer.due,
+                                              [&] { return poll.requests.at(voter); },
+                                              {.is_abandoned = [&] { return poll.is_cut_short; }});
+  if (vote) show_received_vote(env_, poll.id, voter, vote->vote());
+  if (vote && vote->vote() != wire::VOTE_NO) {
+    ++poll.in_favour;
+  } else {
+    poll.has_failed = true;
+  }
+  poll.changed.notify_all();
+}
+
+Coordinator::Poll* Coordinator::next_to_expire() const {
+  const auto next =
+      std::ranges::min_element(polls_, {}, [](const auto& poll) { return poll->timer.due; });
+  return next == polls_.end() ? nullptr : next->get();
+}
+
+void Coordinator::show_timer() {
+  const Poll* const poll = next_to_expire();
+  timer_.show(poll != nullptr ? std::optional(poll->timer) : std::nullopt);
+}
+
+void Coordinator::operate(std::string_view order, NodeId about) {
+  Poll* const poll = next_to_expire();
+  if (order != kTimeOut || about != env_.self() || poll == nullptr) return;
+  poll->has_failed = poll->is_cut_short = true;
+  poll->changed.notify_all();
 }
 
 wire::Outcome Coordinator::commit(const Transaction& transaction) {

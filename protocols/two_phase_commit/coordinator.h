@@ -21,6 +21,7 @@
 #include <memory>
 #include <optional>
 #include <set>
+#include <string_view>
 #include <vector>
 
 #include "protocols/parts/machine/machine_log.h"
@@ -30,6 +31,7 @@
 #include "protocols/two_phase_commit/two_phase_commit.pb.h"
 #include "sim/core/wait.h"
 #include "sim/world/process.h"
+#include "sim/world/shown_state.h"
 
 namespace seedbed::two_phase_commit {
 
@@ -48,6 +50,8 @@ class Coordinator final : public Process {
   Coordinator(Env& env, Roles roles, CoordinatorOptions options, std::unique_ptr<Journal> journal);
 
   void start() override;
+  // kTimeOut ends the wait for votes that is due first, and so aborts its transaction.
+  void operate(std::string_view order, NodeId about) override;
 
  private:
   // The part of a participant in a transaction.
@@ -78,6 +82,19 @@ class Coordinator final : public Process {
     Transaction open;                           // kOpen: what will go on
   };
 
+  // Phase 1 of a transaction. The fibers that ask for the votes share it, and may outlive it.
+  struct Poll {
+    Poll(const TxnId& of, Scheduler& scheduler) : id(of), changed(scheduler) {}
+
+    TxnId id;
+    RunningTimer timer;
+    std::map<NodeId, wire::Prepare::Request> requests;
+    Signal changed;
+    size_t in_favour = 0;
+    bool has_failed = false;
+    bool is_cut_short = false;  // by an early timeout
+  };
+
   Result<wire::Begin::Response> on_begin(NodeId client, const wire::Begin::Request& request);
   Result<wire::Run::Response> on_run(NodeId client, const wire::Run::Request& request);
   Result<wire::Inquire::Response> on_inquire(const wire::Inquire::Request& request);
@@ -99,6 +116,7 @@ class Coordinator final : public Process {
   wire::Outcome carry_out(Transaction& transaction, const wire::Run::Request& request);
   wire::Outcome work(Transaction& transaction, const wire::Run::Request& request);
   bool vote(const Transaction& transaction);
+  void ask_for_vote(Poll& poll, NodeId voter);
   wire::Outcome commit_in_one_phase(const Transaction& transaction);
   wire::Outcome commit(const Transaction& transaction);
   wire::Outcome abort(const Transaction& transaction, wire::Outcome why);
@@ -106,6 +124,10 @@ class Coordinator final : public Process {
   void tell_all(const TxnId& id, const std::vector<NodeId>& writers);
   void tell(const TxnId& id, NodeId participant);
   void tell_once(const TxnId& id, NodeId participant, wire::Outcome outcome);
+
+  // The poll whose timer is due first; nullptr if there is none.
+  Poll* next_to_expire() const;
+  void show_timer();
 
   // Which participant does which steps of this round.
   void plan(const wire::Run::Request& request, Transaction& transaction) const;
@@ -126,6 +148,8 @@ class Coordinator final : public Process {
   std::map<TxnId, std::set<NodeId>> acknowledged_;  // of those that are committed: who knows
   int64_t timestamp_offset_ = 0;  // timestamp() minus the local clock, in ns; never decreases
   Signal round_finished_;
+  std::vector<std::shared_ptr<Poll>> polls_;  // for which vote() waits
+  ShownTimer timer_{env_};
 };
 
 }  // namespace seedbed::two_phase_commit

@@ -284,6 +284,7 @@ wire::Vote Participant::vote_yes(Prepared prepared) {
   if (const auto branch = branches_.find(id); branch != branches_.end()) {
     branch->second.stage = Stage::kInDoubt;
     branch->second.since = env_.now();
+    if (timer_.is_enabled()) show_timer();
   }
   if (!options_.rules.keeps_locks_in_doubt()) locks_.release(id);
   log_.changed().notify_all();
@@ -355,6 +356,7 @@ void Participant::abort(const TxnId& id) {
 void Participant::release(const TxnId& id) {
   locks_.release(id);
   branches_.erase(id);
+  if (timer_.is_enabled()) show_timer();
   log_.changed().notify_all();
 }
 
@@ -418,8 +420,9 @@ Result<wire::AskPeer::Response> Participant::on_peer(const wire::AskPeer::Reques
 
 void Participant::watch(TxnId id, uint64_t life) {
   while (stands(id, life)) {
-    const Branch& branch = branches_.at(id);
-    if (branch.stage == Stage::kInDoubt) return await_decision(id);
+    Branch& branch = branches_.at(id);
+    if (branch.early_timeouts > 0) return;
+    if (branch.stage == Stage::kInDoubt) return await_decision(id, 0);
     const bool may_abort = branch.stage == Stage::kWorking || branch.stage == Stage::kWorked;
     const bool idle =
         options_.rules.aborts_idle_work() && env_.now() - branch.since >= options_.idle;
@@ -427,20 +430,44 @@ void Participant::watch(TxnId id, uint64_t life) {
       env_.reached("two_phase_commit.gave_up");
       return abort(id);
     }
+    branch.inquiry_due = env_.now() + 2 * options_.inquire_after;
     env_.sleep(options_.inquire_after);
   }
 }
 
-void Participant::await_decision(const TxnId& id) {
+void Participant::await_decision(const TxnId& id, int asked) {
   Duration pause = options_.inquire_after;
-  for (int asked = 0; state_.in_doubt.contains(id); ++asked) {
+  for (int i = 0; i < asked; ++i) pause = std::min(pause * 2, kLongestInquiryPause);
+  for (; state_.in_doubt.contains(id); ++asked) {
     const auto spread = static_cast<uint64_t>(pause.count() / 2) + 1;
-    env_.sleep(pause / 2 + Duration(static_cast<int64_t>(env_.random(kInquiryPause, spread))));
-    if (!state_.in_doubt.contains(id)) return;
-    if (asked >= kLongestInDoubt && options_.rules.may_give_up(true)) return abort(id);
-    if (options_.rules.asks_in_doubt()) settle(id, find_out(id));
+    const Duration wait =
+        pause / 2 + Duration(static_cast<int64_t>(env_.random(kInquiryPause, spread)));
+    uint64_t early_timeouts = 0;
+    if (Branch* branch = find_branch(id)) {
+      branch->inquiry_due = env_.now() + wait;
+      branch->inquiries = asked;
+      early_timeouts = branch->early_timeouts;
+    }
+    if (timer_.is_enabled()) show_timer();
+    env_.sleep(wait);
+    const Branch* branch = find_branch(id);
+    if (branch != nullptr && branch->early_timeouts != early_timeouts) return;
+    if (!inquire(id, asked)) return;
     pause = std::min(pause * 2, kLongestInquiryPause);
   }
+}
+
+bool Participant::inquire(const TxnId& id, int asked) {
+  if (!state_.in_doubt.contains(id)) return false;
+  if (asked >= kLongestInDoubt && options_.rules.may_give_up(true)) {
+    abort(id);
+    return false;
+  }
+  if (Branch* branch = find_branch(id)) branch->inquiry_due.reset();
+  if (timer_.is_enabled()) show_timer();
+  if (options_.rules.asks_in_doubt()) settle(id, find_out(id));
+  if (Branch* branch = find_branch(id)) branch->inquired = env_.now();
+  return true;
 }
 
 wire::Outcome Participant::find_out(const TxnId& id) {
@@ -465,10 +492,46 @@ wire::Outcome Participant::find_out(const TxnId& id) {
   return wire::OUTCOME_UNKNOWN;
 }
 
+// --- The inquiry timer ---
+
+Participant::Branch* Participant::find_branch(const TxnId& id) {
+  const auto branch = branches_.find(id);
+  return branch == branches_.end() ? nullptr : &branch->second;
+}
+
+Participant::Branch* Participant::next_to_inquire() {
+  Branch* next = nullptr;
+  for (auto& [id, branch] : branches_) {
+    const bool waits = branch.stage == Stage::kInDoubt && state_.in_doubt.contains(id);
+    if (!waits || !branch.inquiry_due) continue;
+    if (next == nullptr || branch.inquiry_due < next->inquiry_due) next = &branch;
+  }
+  return next;
+}
+
+void Participant::inquire_early() {
+  Branch* const branch = next_to_inquire();
+  if (branch == nullptr) return;
+  ++branch->early_timeouts;
+  branch->inquiry_due.reset();
+  env_.spawn("watch", [this, id = branch->age.id, asked = branch->inquiries] {
+    if (inquire(id, asked)) await_decision(id, asked + 1);
+  });
+}
+
+void Participant::show_timer() {
+  const Branch* const branch = next_to_inquire();
+  if (branch == nullptr) return timer_.show(std::nullopt);
+  timer_.show(RunningTimer{.name = "inquiry",
+                           .due = branch->inquiry_due.value_or(env_.now()),
+                           .since = std::max(branch->since, branch->inquired)});
+}
+
 // --- Everything else ---
 
 void Participant::operate(std::string_view order, NodeId about) {
   if (about != env_.self()) return;
+  if (order == kTimeOut) return inquire_early();
   if (order != kHeuristicCommit && order != kHeuristicAbort) return;
   env_.spawn("order", [this, committed = order == kHeuristicCommit] {
     std::vector<TxnId> doubts;

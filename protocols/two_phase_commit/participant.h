@@ -25,6 +25,7 @@
 #include "protocols/two_phase_commit/two_phase_commit.pb.h"
 #include "sim/core/wait.h"
 #include "sim/world/process.h"
+#include "sim/world/shown_state.h"
 
 namespace seedbed::two_phase_commit {
 
@@ -46,6 +47,7 @@ class Participant final : public Process {
   Participant(Env& env, Roles roles, ParticipantOptions options, std::unique_ptr<Journal> journal);
 
   void start() override;
+  // kTimeOut makes the inquiry that is due first now.
   void operate(std::string_view order, NodeId about) override;
 
  private:
@@ -58,6 +60,12 @@ class Participant final : public Process {
     Stage stage = Stage::kWorking;
     wire::Work::Response answer;  // to the last round
     NodeTime since{};             // the stage lasts
+    // In doubt: when the next inquiry is due; nullopt during one. Until the first pause is drawn,
+    // this is the latest possible time.
+    std::optional<NodeTime> inquiry_due = {};
+    NodeTime inquired{};  // when the last inquiry ended
+    int inquiries = 0;
+    uint64_t early_timeouts = 0;  // each replaces the fiber that inquires
   };
 
   void lock_in_doubt();
@@ -99,8 +107,17 @@ class Participant final : public Process {
   // Waiting. All but the first on a fiber of each branch; they block.
   Result<wire::AskPeer::Response> on_peer(const wire::AskPeer::Request& request);
   void watch(TxnId id, uint64_t life);
-  void await_decision(const TxnId& id);
+  // `asked`: the number of earlier inquiries.
+  void await_decision(const TxnId& id, int asked);
+  // Returns false if `id` was not in doubt any more, or is given up.
+  bool inquire(const TxnId& id, int asked);
   wire::Outcome find_out(const TxnId& id);
+
+  // Both return nullptr if there is none.
+  Branch* find_branch(const TxnId& id);
+  Branch* next_to_inquire();
+  void inquire_early();
+  void show_timer();
 
   Env& env_;
   ParticipantOptions options_;
@@ -112,6 +129,7 @@ class Participant final : public Process {
   uint64_t lives_ = 0;
   std::optional<Age> youngest_;  // of all transactions that this incarnation has seen
   Signal round_finished_;
+  ShownTimer timer_{env_};
 };
 
 }  // namespace seedbed::two_phase_commit

@@ -392,7 +392,8 @@ ProtocolSpec spec() {
   spec.make_spans = [](const Setup& setup, std::function<void(const Span&)> went_on) {
     return make_spans(roles_for(setup), std::move(went_on));
   };
-  spec.orders = {std::string(kHeuristicCommit), std::string(kHeuristicAbort)};
+  spec.orders = {std::string(kHeuristicCommit), std::string(kHeuristicAbort),
+                 std::string(kTimeOut)};
   spec.leads = leads;
   spec.caption = caption;
   spec.part = [](const Setup& setup, NodeId server) -> std::string {

@@ -7,6 +7,8 @@
 #include <string_view>
 #include <utility>
 
+#include "protocols/calvin/core/partitioning.h"
+#include "protocols/calvin/procedures/operation.h"
 #include "protocols/calvin/server/server.h"
 #include "sim/core/hash.h"
 #include "sim/core/join.h"
@@ -36,6 +38,11 @@ class ItemSummary {
   Epoch last_ = 0;
   uint64_t digest_ = 0;
 };
+
+// Updates this server's row of transaction `id` with `fields`, the members of a JSON object.
+void show_sequenced(Env& env, const TxnId& id, std::string_view fields) {
+  show_state(env, fmt::format(R"({{"sequenced_transaction":"{}",{}}})", to_string(id), fields));
+}
 
 }  // namespace
 
@@ -92,6 +99,27 @@ void Server::show_locks() {
   const std::string json = fmt::format(R"({{"partition":{},"locked_keys":{},"lock_queues":[{}]}})",
                                        number(self_), in_use.size(), join_with(queues, ","));
   if (std::exchange(shown_locks_, json) != json) show_state(env_, json);
+}
+
+void Server::show_entered(const EpochPart& epoch) {
+  constexpr size_t kMaxOperationBytes = 120;
+  for (const Sequenced& one : epoch.transactions) {
+    if (!takes_part(one.request, self_, layout_.partitions())) continue;
+    const std::string operation = to_string(decode_operation(one.request.procedure));
+    show_sequenced(env_, one.id,
+                   fmt::format(R"("operation":{},"phase":"queued","outcome":null)",
+                               shown_string(operation, kMaxOperationBytes)));
+  }
+}
+
+// A passive participant has finished as soon as it has its locks.
+void Server::show_locked(const TxnId& id) {
+  show_sequenced(env_, id,
+                 executor_.is_running(id) ? R"("phase":"locked")" : R"("outcome":"read")");
+}
+
+void Server::show_executed(const TxnId& id, const Outcome& outcome) {
+  show_sequenced(env_, id, outcome.restarts ? R"("outcome":"restart")" : R"("outcome":"done")");
 }
 
 }  // namespace seedbed::calvin

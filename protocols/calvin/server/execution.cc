@@ -51,6 +51,7 @@ void Server::apply_effects(const Effects& effects) {
   if (env_.shows_state()) show_locks();
   for (const TxnId& id : effects.locked) {
     to_wire(id, locked_.mutable_id());
+    if (shows_details_) show_locked(id);
     env_.probe(locked_);
   }
   for (const Share& share : effects.shares) {
@@ -96,6 +97,7 @@ void Server::report(const TxnId& id, const Outcome& outcome) {
     if (partition_of(key, layout_.partitions()) != self_) continue;
     add_value(key, value, executed.add_changes());
   }
+  if (shows_details_) show_executed(id, outcome);
   env_.probe(executed);
 }
 
@@ -106,6 +108,7 @@ void Server::report(const EpochPart& epoch) {
   entered.set_epoch(epoch.epoch);
   entered.set_order(epoch.digest);
   for (const Sequenced& one : epoch.transactions) to_wire(one.id, entered.add_transactions());
+  if (shows_details_) show_entered(epoch);
   env_.probe(entered);
 }
 

@@ -24,6 +24,7 @@ Epoch pause_after_checkpoint(size_t bytes) {
 
 raft::GroupOptions group_of(const Env& env, const Layout& layout, raft::GroupOptions options) {
   options.config.voters = layout.members(layout.partition_of(env.self()));
+  options.shows_timer = true;
   return options;
 }
 
@@ -63,6 +64,10 @@ void Server::start() {
   env_.spawn("sequencer", [this] { run_sequencer(); });
   env_.spawn("ask", [this] { run_retries(); });
   member_.run();
+}
+
+void Server::operate(std::string_view order, NodeId about) {
+  if (order == kTimeOut && about == env_.self()) member_.time_out();
 }
 
 // --- The partition's log ---

@@ -57,6 +57,8 @@ class Server final : public Process, private raft::GroupService {
   Server(Env& env, Layout layout, ServerOptions options);
 
   void start() override;
+  // kTimeOut fires the election or heartbeat timer of the partition's Raft group.
+  void operate(std::string_view order, NodeId about) override;
 
  private:
   // --- server.cc: the partition's log ---
@@ -78,6 +80,10 @@ class Server final : public Process, private raft::GroupService {
   void report_retained();
   // Reports the lock queues to the page's picture, if they have changed.
   void show_locks();
+  // Report a transaction's place in the order, and its progress here. Require shows_details_.
+  void show_entered(const EpochPart& epoch);
+  void show_locked(const TxnId& id);
+  void show_executed(const TxnId& id, const Outcome& outcome);
 
   // --- sequencing.cc ---
   Request request_of(const wire::Submit::Request& asked) const;
@@ -183,6 +189,7 @@ class Server final : public Process, private raft::GroupService {
   Epoch next_checkpoint_ = 0;  // no checkpoint is taken before the log has this epoch
   uint64_t reported_ = 0;      // the digest of the last state reported in a probe
   std::string shown_locks_;    // the last report of show_locks()
+  bool shows_details_ = env_.shows_details();
 };
 
 }  // namespace seedbed::calvin

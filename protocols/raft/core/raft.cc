@@ -63,6 +63,25 @@ NodeTime Raft::next_deadline() const {
   return election_due();
 }
 
+NodeTime Raft::timer_due() const {
+  const auto* leader = std::get_if<Leader>(&state_);
+  return leader != nullptr ? leader->heartbeat_due : election_due();
+}
+
+void Raft::time_out(NodeTime now) {
+  advance_time(now);
+  std::visit(
+      [this](auto& role) {
+        if constexpr (requires { role.heartbeat_due; }) {
+          role.heartbeat_due = now_;
+        } else {
+          role.election_due = std::min(role.election_due, earliest_campaign());
+        }
+      },
+      state_);
+  tick(now);
+}
+
 void Raft::step(NodeTime now, NodeId from, Message message) {
   advance_time(now);
   if (from == config_.self) return;
@@ -190,6 +209,12 @@ NodeTime Raft::election_due() const {
   if (const auto* follower = std::get_if<Follower>(&state_)) return follower->election_due;
   if (const auto* pre = std::get_if<PreCandidate>(&state_)) return pre->election_due;
   return std::get<Candidate>(state_).election_due;
+}
+
+// A server that has started again may have forgotten a promise.
+NodeTime Raft::earliest_campaign() const {
+  if (!config_.lease) return now_;
+  return std::max(now_, leader_heard_.value_or(started_) + config_.lease->promise);
 }
 
 void Raft::set_hard_state(HardState hard_state) {

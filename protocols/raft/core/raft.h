@@ -108,6 +108,11 @@ class Raft {
   void tick(NodeTime now);
   // When tick() is needed next.
   NodeTime next_deadline() const;
+  // When a leader's heartbeat timer fires, or any other server's election timer.
+  NodeTime timer_due() const;
+  // Makes that timer fire now. With leases, an election timer fires no earlier than the end of this
+  // server's promise (§6.4.1), because a candidate votes for itself.
+  void time_out(NodeTime now);
 
   // A message has arrived. Messages from strangers are ignored.
   void step(NodeTime now, NodeId from, Message message);
@@ -199,6 +204,7 @@ class Raft {
   bool has_room(const Leader& leader, std::string_view command) const;
   NodeTime draw_election_due();
   NodeTime election_due() const;
+  NodeTime earliest_campaign() const;
   EntryId last_durable() const;
 
   void set_hard_state(HardState hard_state);

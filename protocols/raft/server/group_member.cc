@@ -29,7 +29,8 @@ GroupMember::GroupMember(Env& env, GroupOptions options, GroupService& service)
       storage_(env.disk(), {.rules = options_.rules}),
       inbox_(env.scheduler(), options_.inbox),
       confirmed_(env.scheduler()),
-      stepped_(env.scheduler()) {
+      stepped_(env.scheduler()),
+      timer_(env) {
   options_.config.self = env.self();
 }
 
@@ -76,6 +77,10 @@ void GroupMember::transfer_leadership(NodeId successor) {
   if (raft_ && raft_->transfer_leadership(env_.now(), successor)) queue(Nudge());
 }
 
+void GroupMember::time_out() {
+  if (raft_) queue(EarlyTimeout());
+}
+
 void GroupMember::confirm() {
   while (!try_confirm()) continue;
 }
@@ -111,12 +116,18 @@ void GroupMember::take_in(Input& input) {
     raft_->step(env_.now(), received->from, received->message());
   } else if (const auto* completed = std::get_if<Completed>(&input)) {
     if (completed->durable) raft_->persisted(env_.now(), completed->ticket);
+  } else if (std::holds_alternative<EarlyTimeout>(input)) {
+    raft_->time_out(env_.now());
   }
 }
 
 void GroupMember::carry_out_effects() {
   Ready& ready = ready_;
   raft_->take_ready(ready);
+  if (timer_.is_enabled() && options_.shows_timer) {
+    timer_.show(
+        RunningTimer{.name = raft_->leads() ? "heartbeat" : "election", .due = raft_->timer_due()});
+  }
   if (ready.write) {
     if (std::optional<Snapshot>& snapshot = ready.write->snapshot) {
       const auto merged = service_.merge_snapshot(std::string_view(snapshot->state));

@@ -25,6 +25,7 @@
 #include "protocols/raft/server/storage.h"
 #include "sim/core/wait.h"
 #include "sim/world/env.h"
+#include "sim/world/shown_state.h"
 
 namespace seedbed::raft {
 
@@ -64,6 +65,7 @@ struct GroupOptions {
   uint64_t snapshot_entries = 200;  // a snapshot is taken when so many have been applied
   size_t inbox = 100'000;           // inputs that may wait; what comes on top is dropped
   bool tells_commits = false;       // in probes, for SettledLog (protocols/raft/checks/settled.h)
+  bool shows_timer = false;         // under show_details; for a service that calls time_out()
 };
 
 class GroupMember {
@@ -80,6 +82,8 @@ class GroupMember {
   // Hands the leadership over (section 3.10), if this member leads and `successor` is another
   // voter.
   void transfer_leadership(NodeId successor);
+  // Makes the election or heartbeat timer fire early (Raft::time_out). Does not block.
+  void time_out();
   // Who leads, as far as this member knows.
   std::optional<NodeId> leader() const { return raft_ ? raft_->leader() : std::nullopt; }
   // Blocks until it is certain that nobody else led when this was called. Never returns if this
@@ -103,7 +107,8 @@ class GroupMember {
   };
   // Something was asked of the core outside of its own fiber.
   struct Nudge {};
-  using Input = std::variant<PeerMessage, Completed, Nudge>;
+  struct EarlyTimeout {};
+  using Input = std::variant<PeerMessage, Completed, Nudge, EarlyTimeout>;
 
   bool recover();
   template <class What>
@@ -132,6 +137,7 @@ class GroupMember {
   std::set<ReadId> unconfirmed_;
   Signal confirmed_;
   Signal stepped_;  // notified after each batch of inputs
+  ShownTimer timer_;
 };
 
 }  // namespace seedbed::raft

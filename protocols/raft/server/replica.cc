@@ -2,8 +2,11 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "protocols/raft/server/convert.h"
 #include "protocols/raft/server/occasion_table.h"
+#include "protocols/raft/words.h"
 #include "sim/core/codec.h"
 #include "sim/core/join.h"
 #include "sim/world/shown_state.h"
@@ -101,7 +104,8 @@ Replica::Replica(Env& env, ReplicaOptions options)
       storage_(env.disk(), storage_options(env, options_.rules)),
       inbox_(env.scheduler(), options_.inbox),
       machine_(options_.kv_rules, options_.limits,
-               {.salt = salt_of(env), .twin = options_.twin, .versions = options_.versions}) {
+               {.salt = salt_of(env), .twin = options_.twin, .versions = options_.versions}),
+      timer_(env) {
   options_.config.self = env.self();
 }
 
@@ -132,6 +136,7 @@ void Replica::start() {
 
 void Replica::operate(std::string_view order, NodeId about) {
   if (!raft_) return;
+  if (order == kTimeOut && about == env_.self()) return queue(EarlyTimeout());
   const auto change = change_of(order, about);
   if (!change && order != kTransferLeadership) return;
   if (order == kAddServer && may_pass_to_later_version()) return take_in_later(about);
@@ -241,6 +246,7 @@ void Replica::take_in(Input& input) {
                    }
                  },
                  [&](const VersionKnown& known) { put_in_force(known); },
+                 [&](const EarlyTimeout&) { raft_->time_out(env_.now()); },
              },
              input);
 }
@@ -254,6 +260,7 @@ void Replica::carry_out_effects() {
   Ready& ready = ready_;
   raft_->take_ready(ready);
   if (env_.shows_state()) show_log();
+  if (timer_.is_enabled()) show_details();
   if (ready.write) {
     if (ready.write->truncate_from) env_.reached("uncommitted suffix truncated");
     const Ticket ticket = ready.write->ticket;
@@ -307,6 +314,27 @@ void Replica::carry_out_effects() {
                   vote ? fmt::format(R"("n{}")", seedbed::number(*vote)) : "null",
                   raft_->commit_index(), log.base().index, join_with(runs, ","));
   if (std::exchange(shown_log_, json) != json) show_state(env_, json);
+}
+
+[[gnu::cold]] void Replica::show_details() {
+  constexpr LogIndex kMaxEntries = 24;
+  constexpr size_t kMaxCommandBytes = 120;
+  timer_.show(
+      RunningTimer{.name = raft_->leads() ? "heartbeat" : "election", .due = raft_->timer_due()});
+  const Log& log = raft_->log();
+  const EntryId shown = std::exchange(shown_entry_, log.last());
+  const LogIndex skipped = std::max({log.base().index, log.contains(shown) ? shown.index : 0,
+                                     log.last_index() - std::min(log.last_index(), kMaxEntries)});
+  std::vector<std::string> entries;
+  for (LogIndex index = skipped + 1; index <= log.last_index(); ++index) {
+    const Entry& entry = log.at(index);
+    const CommandText text = command_text(entry);
+    entries.push_back(fmt::format("[{},{},{},{}]", index, number(entry.term),
+                                  shown_string(text.brief),
+                                  shown_string(text.full, kMaxCommandBytes)));
+  }
+  if (entries.empty()) return;
+  show_state(env_, fmt::format(R"({{"new_entries":[{}]}})", join_with(entries, ",")));
 }
 
 void Replica::send(const std::vector<Envelope>& envelopes) {

@@ -20,6 +20,7 @@
 #include "protocols/raft/server/storage.h"
 #include "sim/core/future.h"
 #include "sim/world/process.h"
+#include "sim/world/shown_state.h"
 
 namespace seedbed::raft {
 
@@ -72,8 +73,9 @@ class Replica final : public Process {
     Term term{};
     Configuration configuration;
   };
+  struct EarlyTimeout {};
   using Input = std::variant<PeerMessage, Completed, Proposal, Asked, TransferTo, MembershipChange,
-                             VersionKnown>;
+                             VersionKnown, EarlyTimeout>;
   // A query beside the log, which a client waits for.
   struct Query {
     std::string key;
@@ -103,6 +105,8 @@ class Replica final : public Process {
   void carry_out_effects();
   // Reports the role, the vote and the log to the page's picture, if they have changed.
   void show_log();
+  // Reports the timer, and the commands of the entries that are new in the log.
+  void show_details();
   void send(const std::vector<Envelope>& envelopes);
   void notice_refused_vote(const Message& message);
   void restore(const Snapshot& snapshot);
@@ -146,6 +150,8 @@ class Replica final : public Process {
   std::map<ReadId, Query> queries_;
   ReadId last_query_ = 0;
   std::string shown_log_;  // the last report of show_log()
+  ShownTimer timer_;
+  EntryId shown_entry_;  // the end of the log at the last show_details()
 };
 
 }  // namespace seedbed::raft

@@ -21,7 +21,8 @@ class Ac4 final : public Checker {
   Ac4(Roles roles, const VoteWaits& waits)
       : Checker("AC4"), roles_(std::move(roles)), waits_(waits) {}
   EventKinds interests() const override {
-    return EventKinds(EventKind::kSend, EventKind::kReceive, EventKind::kFault);
+    return EventKinds(EventKind::kSend, EventKind::kReceive, EventKind::kFault,
+                      EventKind::kFaultBegin);
   }
   bool needs(Topic topic) const override {
     if (topic.kind == EventKind::kReceive) return is_about<wire::Prepare::Response>(topic);
@@ -30,6 +31,8 @@ class Ac4 final : public Checker {
   void on_event(const TraceEvent& event) override {
     if (event.kind == EventKind::kFault) {
       last_fault_ = event.time;
+    } else if (event.kind == EventKind::kFaultBegin) {
+      if (event.name == "early_timeout") early_timeouts_.emplace_back(event.node, event.time);
     } else if (event.kind == EventKind::kReceive) {
       hear(event);
     } else if (const auto* question = payload_as<wire::Prepare::Request>(event)) {
@@ -81,6 +84,14 @@ class Ac4 final : public Checker {
            (now < poll.waits_until && poll.is_unanimous_by(now));
   }
 
+  // True if a fault has fired the timer of `coordinator` while a vote was missing.
+  bool is_cut_short(const Poll& poll, NodeId coordinator) const {
+    return std::ranges::any_of(early_timeouts_, [&](const std::pair<NodeId, Time>& timeout) {
+      const auto& [node, time] = timeout;
+      return node == coordinator && time >= poll.asked_at && !poll.is_unanimous_by(time - 1ns);
+    });
+  }
+
   void hear(const TraceEvent& event) {
     std::optional<TxnId>* const vote = on_their_way_.find(event.id);
     if (vote == nullptr || !*vote) return;
@@ -96,7 +107,8 @@ class Ac4 final : public Checker {
   }
 
   void abort(const TraceEvent& event, const TxnId& id) {
-    if (!must_commit(polls_.get(id), event.time)) return;
+    const Poll& poll = polls_.get(id);
+    if (!must_commit(poll, event.time) || is_cut_short(poll, event.node)) return;
     violate(event,
             fmt::format("n{} aborts {}, although every participant voted YES", number(event.node),
                         to_string(id)),
@@ -107,6 +119,7 @@ class Ac4 final : public Checker {
   Roles roles_;
   VoteWaits waits_;
   Time last_fault_ = kNever;
+  std::vector<std::pair<NodeId, Time>> early_timeouts_;
   ByTxn<Poll> polls_;
   ByMessage<std::optional<TxnId>> on_their_way_;  // empty once the message has arrived
 };

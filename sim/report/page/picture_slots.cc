@@ -44,7 +44,7 @@ void PictureSlots::apply(const TraceEvent& event, const std::string& component,
   };
   const PageJson state = PageJson::parse(json, is_shallow, false);
   if (!state.is_object()) return;
-  for (const char* kind : {"transaction", "saga"}) {
+  for (const char* kind : {"transaction", "saga", "sequenced_transaction", "replicated_key"}) {
     if (state.contains(kind)) return update_row(event, component + kind, state[kind], state, table);
   }
   std::set<std::string>& fields = nodes_[event.node].fields;

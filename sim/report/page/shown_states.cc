@@ -22,6 +22,7 @@ struct ShownStateCollector final : EventSink {
   void on_event(const TraceEvent& event) override {
     if (event.kind == EventKind::kEnd || events > max_events) return;
     if (const auto* shown = dynamic_cast<const world::ShownState*>(event.payload)) {
+      if (shown->json().starts_with(R"({"timer":)")) return;  // only `play` draws timers
       const RunArena::Outside outside;
       states.push_back({.after = EventIndex{events},
                         .node = event.node,
@@ -49,6 +50,7 @@ std::vector<AddedState> shown_states_of(const Scenario& resolved, const RunResul
 
   Scenario showing = resolved;
   showing.data.set_show_state(true);
+  showing.data.set_show_details(true);
   ShownStateCollector repeated;
   repeated.max_events = original.events;  // the original may have been stopped early
   Runner().run(showing, result.seed,

@@ -7,6 +7,7 @@
 #include "sim/core/event.h"
 #include "sim/fault/catalogue.h"
 #include "sim/run/scenario.h"
+#include "sim/world/process.h"
 #include "tests/engine/run/memory_store.h"
 
 namespace seedbed {
@@ -19,8 +20,9 @@ const std::vector<ProtocolSpec>& protocols() {
   static const std::vector<ProtocolSpec> kProtocols = [] {
     ProtocolSpec sturdy = memory_store();
     sturdy.name = "sturdy";
-    sturdy.orders = {"transfer_leadership", "add_server",      "demote_server", "remove_server",
-                     "heuristic_commit",    "heuristic_abort", "write_off"};
+    sturdy.orders = {"transfer_leadership", "add_server",         "demote_server",
+                     "remove_server",       "heuristic_commit",   "heuristic_abort",
+                     "write_off",           std::string(kTimeOut)};
     sturdy.survives = [](const Setup& setup) {
       const size_t servers = setup.servers.size();
       return Tolerance{.servers_down = static_cast<uint32_t>(servers),
@@ -77,12 +79,18 @@ TEST(Swarm, DrawsNoFaultThatStaysOut) {
   }
 }
 
+TEST(Swarm, OfAllFaultsDrawsNoneThatMustBeNamed) {
+  EXPECT_TRUE(find_fault("early_timeout")->only_by_name);
+  EXPECT_EQ(drawn(swarm_of("sturdy", "zones: 2 swarm_all: true"))["early_timeout"], 0u);
+}
+
 TEST(Swarm, OfAllFaultsDrawsThoseToo) {
   const Scenario scenario = swarm_of("sturdy", "zones: 2 swarm_all: true");
   auto counts = drawn(scenario);
   for (const FaultInfo& fault : fault_catalogue()) {
     if ((fault.is_rate() && fault.site.empty()) || fault.group == FaultGroup::kApplication)
       continue;
+    if (fault.only_by_name) continue;
     EXPECT_GT(counts[fault.name], kSeeds / 8) << fault.name;
   }
   EXPECT_FALSE(resolve(scenario, 1).data.swarm_all()) << "it is resolved";

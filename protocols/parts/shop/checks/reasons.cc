@@ -30,12 +30,15 @@ class TrueReason final : public Checker {
     return ClockBounds::with_interests(ShopDisks::interests()
                                            .with(EventKind::kInvoke)
                                            .with(EventKind::kReturn)
-                                           .with(EventKind::kFault));
+                                           .with(EventKind::kFault)
+                                           .with(EventKind::kFaultBegin));
   }
 
   void on_event(const TraceEvent& event) override {
     if (event.kind == EventKind::kFault) {
       if (event.bytes == "saga.impatient") shortened_at_ = event.time;
+    } else if (event.kind == EventKind::kFaultBegin && event.name == "early_timeout") {
+      if (disks_->places().is_orchestrator(event.node)) shortened_at_ = event.time;
     } else if (event.kind == EventKind::kInvoke) {
       invoked_.try_emplace(event.id, event.time);
     } else if (event.kind == EventKind::kReturn) {
@@ -129,7 +132,7 @@ class TrueReason final : public Checker {
   size_t next_ = 0;                      // cursor in commits()
   HashMap<uint64_t, Time> invoked_;      // by operation
   HashMap<std::string, int64_t> spent_;  // by customer
-  std::optional<Time> shortened_at_;     // when a buggify site last shortened a deadline
+  std::optional<Time> shortened_at_;     // when a fault last shortened a deadline
 };
 
 }  // namespace

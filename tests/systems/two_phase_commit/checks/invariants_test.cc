@@ -28,6 +28,9 @@ class Stage {
     show({.kind = EventKind::kReceive, .node = NodeId{node}, .peer = NodeId{from}, .id = message});
   }
   void start(uint32_t node) { show({.kind = EventKind::kStart, .node = NodeId{node}}); }
+  void time_out(uint32_t node) {
+    show({.kind = EventKind::kFaultBegin, .node = NodeId{node}, .name = "early_timeout"});
+  }
   void wait(Duration duration) { now_ += duration; }
   CheckResult end() {
     checker_->finish();
@@ -274,6 +277,22 @@ TEST(AC4, RefusesAnAbortIfAllSaidYesInTime) {
   EXPECT_EQ(aborted_after(wire::VOTE_YES, wire::VOTE_READ, 0ms).status, CheckStatus::kViolation);
   EXPECT_NE(aborted_after(wire::VOTE_YES, wire::VOTE_NO, 0ms).status, CheckStatus::kViolation);
   EXPECT_NE(aborted_after(wire::VOTE_YES, wire::VOTE_YES, 100ms).status, CheckStatus::kViolation);
+}
+
+TEST(AC4, ExcusesAnAbortOnlyIfTheCoordinatorTimedOutBeforeTheLastVote) {
+  const auto status = [](uint32_t timed_out, bool is_before_vote) {
+    Stage stage(make_ac4(roles_of({NodeId{1}, NodeId{2}, NodeId{3}}, 1), 60ms));
+    stage.send(1, 2, about<wire::Prepare::Request>(1));
+    const uint64_t yes = stage.send(2, 1, vote(1, wire::VOTE_YES));
+    if (is_before_vote) stage.time_out(timed_out);
+    stage.receive(1, 2, yes);
+    if (!is_before_vote) stage.time_out(timed_out);
+    stage.send(1, 2, decision(1, wire::OUTCOME_ABORTED));
+    return stage.end().status;
+  };
+  EXPECT_NE(status(1, /*is_before_vote=*/true), CheckStatus::kViolation);
+  EXPECT_EQ(status(1, /*is_before_vote=*/false), CheckStatus::kViolation);
+  EXPECT_EQ(status(2, /*is_before_vote=*/true), CheckStatus::kViolation);
 }
 
 TEST(AC4, RefusesAnEarlyAbortAfterSlowVotes) {
