@@ -50,6 +50,8 @@ const TONES = new Map<string, keyof typeof SIGNS>([
   ["undone", "violet"],
   ["undoing", "accent"],
   ["running", "accent"],
+  ["locked", "accent"],
+  ["restart", "violet"],
 ]);
 
 /** A vote, a decision or the state of a step. */
@@ -67,9 +69,12 @@ const MAX_ROWS = 8;
 const MIN_NEWEST_ROWS = 2;
 
 /** Keeps the newest rows and the oldest open ones, and orders them by their first events. */
-export function recentRows<Row extends { began: number; isOpen: boolean }>(rows: Row[]): Row[] {
+export function recentRows<Row extends { began: number; isOpen: boolean }>(
+  rows: Row[],
+  maxRows = MAX_ROWS,
+): Row[] {
   const ordered = rows.toSorted((a, b) => a.began - b.began);
-  const kept = new Set(ordered.filter((row) => row.isOpen).slice(0, MAX_ROWS - MIN_NEWEST_ROWS));
-  for (const row of ordered.toReversed()) if (kept.size < MAX_ROWS) kept.add(row);
+  const kept = new Set(ordered.filter((row) => row.isOpen).slice(0, maxRows - MIN_NEWEST_ROWS));
+  for (const row of ordered.toReversed()) if (kept.size < maxRows) kept.add(row);
   return ordered.filter((row) => kept.has(row));
 }

@@ -3,6 +3,8 @@
 import type { FunctionComponent } from "preact";
 import type { Session } from "../session";
 import { Counters } from "./counters";
+import { GlobalOrder } from "./global_order";
+import { KeyVersions } from "./key_versions";
 import { LockQueues } from "./lock_queues";
 import type { PictureProps } from "./parts";
 import { AppliedLogs, RaftLogs } from "./raft";
@@ -19,10 +21,31 @@ interface Kind {
   fields?: string[];
 }
 
+const hasOrder = (server: Server) => server.group("sequenced_transaction").length > 0;
+const hasKeys = (server: Server) => server.group("replicated_key").length > 0;
+
+function OrderAndLocks({ servers }: PictureProps) {
+  return (
+    <>
+      {servers.some(hasOrder) && <GlobalOrder servers={servers} />}
+      <LockQueues servers={servers} />
+    </>
+  );
+}
+
+function KeysAndVectors({ servers }: PictureProps) {
+  return (
+    <>
+      {servers.some(hasKeys) && <KeyVersions servers={servers} />}
+      <VersionVectors servers={servers} />
+    </>
+  );
+}
+
 // The first kind that fits any server is drawn.
 const KINDS: Kind[] = [
   {
-    Draw: LockQueues,
+    Draw: OrderAndLocks,
     fits: (server) => server.track("state", "lock_queues") && server.track("state", "partition"),
     fields: ["partition", "locked_keys", "lock_queues"],
   },
@@ -31,13 +54,22 @@ const KINDS: Kind[] = [
   {
     Draw: RaftLogs,
     fits: (server) => server.track("state", "log_runs") ?? server.track("state", "term"),
-    fields: ["role", "term", "voted_for", "commit_index", "snapshot_index", "log_runs"],
+    fields: [
+      "role",
+      "term",
+      "voted_for",
+      "commit_index",
+      "snapshot_index",
+      "log_runs",
+      "new_entries",
+    ],
   },
   {
-    Draw: VersionVectors,
+    Draw: KeysAndVectors,
     fits: (server) => server.track("Shown", "seen") ?? server.track("state", "version_vector"),
     fields: ["version_vector"],
   },
+  { Draw: KeyVersions, fits: hasKeys },
   {
     Draw: Counters,
     fits: (server) => server.track("state", "pn_counters"),
@@ -59,7 +91,7 @@ const hasHiddenPicture = (server: Server) =>
 function drawComponent({ model, place }: Session, component: string, besideTable = false) {
   const all = serversAt(model, place.event, component);
   const kind = KINDS.find(({ fits }) => all.some(fits));
-  if (!kind && all.every((server) => server.group("state").length === 0)) return null;
+  if (!kind && all.every((server) => server.fields().length === 0)) return null;
   // A system may run Raft on only some of its servers, such as its configuration service.
   const isOfSome = kind && (component || kind.Draw === RaftLogs || kind.Draw === AppliedLogs);
   const parts = new Set((isOfSome ? all.filter(kind.fits) : all).map(({ part }) => part));

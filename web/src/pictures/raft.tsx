@@ -4,6 +4,8 @@ import { Figure, type PictureProps, ServerName, fadedIfDown } from "./parts";
 import { type Server, integerOf, listOf, textOf } from "./servers";
 
 const COLUMNS = 14;
+const COLUMNS_WITH_COMMANDS = 8;
+const MAX_REPORTS_OF_ENTRIES = 500;
 const TERM_COLOURS = 5;
 const MAX_APPLIED_ENTRIES = 500;
 
@@ -12,6 +14,11 @@ interface Run {
   first: number;
   last: number;
   term: number;
+}
+
+interface Command {
+  brief: string;
+  full: string;
 }
 
 interface Log {
@@ -71,28 +78,55 @@ const differAt = (logs: Log[], index: number) =>
   new Set(logs.flatMap((log) => termAt(log, index) ?? [])).size > 1;
 
 // The first conflict, each log's end and commit index, and then the newest entries.
-function chooseIndexes(logs: Log[]): number[] {
+function chooseIndexes(logs: Log[], columns: number): number[] {
   const starts = logs.flatMap((log) => log.runs.map((run) => run.first)).sort((a, b) => a - b);
   const conflict = [...new Set(starts)].find((index) => differAt(logs, index)) ?? 0;
   const ends = logs.map(lastIndex);
-  const top = Math.max(COLUMNS, ...ends);
-  const newest = Array.from({ length: COLUMNS }, (_, back) => top - back);
+  const top = Math.max(columns, ...ends);
+  const newest = Array.from({ length: columns }, (_, back) => top - back);
   const wanted = [conflict, conflict - 1, ...ends, ...logs.map((log) => log.commit), ...newest];
-  return [...new Set(wanted.filter((index) => index > 0))].slice(0, COLUMNS).sort((a, b) => a - b);
+  return [...new Set(wanted.filter((index) => index > 0))].slice(0, columns).sort((a, b) => a - b);
 }
 
-function Entry({ log, index }: { log: Log; index: number }) {
+const entryKey = (index: number, term: number) => `${index} ${term}`;
+
+// A server reports each entry once, when it appends it. Returns those from `first` on.
+function commandsOf(server: Server, first: number): Map<string, Command> {
+  const commands = new Map<string, Command>();
+  let reports = 0;
+  for (const report of server.history("new_entries")) {
+    const entries = listOf(report).map(listOf);
+    for (const [index, term, brief, full] of entries) {
+      const key = entryKey(integerOf(index), integerOf(term));
+      if (!commands.has(key)) commands.set(key, { brief: textOf(brief), full: textOf(full) });
+    }
+    const isComplete = entries.some(([index]) => integerOf(index) <= first);
+    if (isComplete || ++reports === MAX_REPORTS_OF_ENTRIES) break;
+  }
+  return commands;
+}
+
+interface EntryProps {
+  log: Log;
+  index: number;
+  /** Where to look for the command: a server that catches up reports only its last entries. */
+  commands: Map<string, Command>[];
+}
+
+function Entry({ log, index, commands }: EntryProps) {
   const term = termAt(log, index);
   if (index <= log.snapshot) return <span title={`entry ${index} is in a snapshot`}>S</span>;
   if (term === undefined)
     return index < lastIndex(log) ? <span title="not reported">·</span> : null;
   const state = index <= log.commit ? "committed" : "uncommitted";
+  const command = commands.map((known) => known.get(entryKey(index, term))).find(Boolean);
   return (
     <span
       class={`log-entry ${state} term-${Math.abs(term) % TERM_COLOURS}`}
-      title={`entry ${index} of term ${term}, ${state}`}
+      title={`entry ${index} of term ${term}, ${state}${command ? `: ${command.full}` : ""}`}
     >
-      {term}
+      <span class="log-term">{term}</span>
+      {command && <small class="log-command">{command.brief}</small>}
     </span>
   );
 }
@@ -107,12 +141,14 @@ function Role({ log }: { log: Log }) {
 }
 
 function LogTable({ logs, hasVotes }: { logs: Log[]; hasVotes: boolean }) {
-  const indexes = chooseIndexes(logs);
+  const hasCommands = logs.some(({ server }) => server.track("state", "new_entries"));
+  const indexes = chooseIndexes(logs, hasCommands ? COLUMNS_WITH_COMMANDS : COLUMNS);
+  const commands = logs.map(({ server }) => commandsOf(server, indexes[0]));
   const classes = indexes.map((index, column) =>
     index > (indexes[column - 1] ?? 0) + 1 ? "log-cell after-gap" : "log-cell",
   );
   return (
-    <table class="raft-logs">
+    <table class={hasCommands ? "raft-logs with-commands" : "raft-logs"}>
       <thead>
         <tr>
           <td />
@@ -128,7 +164,7 @@ function LogTable({ logs, hasVotes }: { logs: Log[]; hasVotes: boolean }) {
         </tr>
       </thead>
       <tbody>
-        {logs.map((log) => (
+        {logs.map((log, row) => (
           <tr data-server={log.server.name} class={fadedIfDown(log.server)}>
             <th scope="row">
               <ServerName server={log.server} />
@@ -139,7 +175,7 @@ function LogTable({ logs, hasVotes }: { logs: Log[]; hasVotes: boolean }) {
             <td data-field="commit_index">{log.commit}</td>
             {indexes.map((index, column) => (
               <td class={classes[column]} data-index={index}>
-                <Entry log={log} index={index} />
+                <Entry log={log} index={index} commands={[commands[row], ...commands]} />
               </td>
             ))}
           </tr>

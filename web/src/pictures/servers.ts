@@ -2,9 +2,11 @@
 // most of which sim/report/page/picture_slots.h fills. A user's program can report any JSON under
 // any name, so no value is trusted to have its documented type.
 import type { Model } from "../model/model";
+import { lastAtMost } from "../model/search";
 import { type Track, summaryAt, valueAt } from "../model/states";
 
 export type Fields = Record<string, unknown>;
+type RowKind = "transaction" | "saga" | "sequenced_transaction" | "replicated_key";
 
 export const fieldsOf = (value: unknown): Fields =>
   typeof value === "object" && value !== null && !Array.isArray(value) ? (value as Fields) : {};
@@ -27,6 +29,9 @@ function parse(json: string): unknown {
     return json;
   }
 }
+
+/** The stage of `play` draws this slot, and no picture does. */
+export const isTimer = (track: Track) => track.name === "timer" && /(^|:)state$/.test(track.group);
 
 export class Server {
   readonly name: string;
@@ -57,6 +62,11 @@ export class Server {
     return this.group(group).find((track) => track.name === name);
   }
 
+  /** The slots of the fields that the server shows, without its timer. */
+  fields(): Track[] {
+    return this.group("state").filter((track) => !isTimer(track));
+  }
+
   /** A field of the latest probe of a type, as text. */
   probe(type: string, name: string): string {
     const track = this.track(type, name);
@@ -68,8 +78,14 @@ export class Server {
     return parse(this.probe("state", name));
   }
 
-  /** The server's recent transactions or sagas, by their ids. */
-  rows(kind: "transaction" | "saga"): Map<string, Fields> {
+  /** The values that a field has had so far, the latest first. */
+  *history(name: string): Generator {
+    const { events = [], values = [] } = this.track("state", name) ?? {};
+    for (let at = lastAtMost(events, this.event); at >= 0; at--) yield parse(values[at]);
+  }
+
+  /** The server's recent transactions, sagas or keys, by their ids. */
+  rows(kind: RowKind): Map<string, Fields> {
     const rows = this.group(kind).map((track) => fieldsOf(parse(valueAt(track, this.event))));
     return new Map(rows.filter((row) => kind in row).map((row) => [textOf(row[kind]), row]));
   }
@@ -80,7 +96,8 @@ export function componentsOf(model: Model): string[] {
   const components = new Set([""]);
   for (const tracks of model.tracks) {
     for (const { section, group } of tracks) {
-      const prefix = section === "probe" && /^(.*:)(state|transaction|saga)$/.exec(group);
+      const prefix =
+        section === "probe" && /^(.*:)(state|transaction|saga|replicated_key)$/.exec(group);
       if (prefix) components.add(prefix[1]);
     }
   }

@@ -1,7 +1,7 @@
 // A card for each server, for the state that has no picture of its own.
 import { valueAt } from "../model/states";
 import { Figure, type PictureProps, ServerName, fadedIfDown } from "./parts";
-import { type Server, textOf } from "./servers";
+import { type Server, isTimer, textOf } from "./servers";
 
 const MAX_PROBES = 8;
 
@@ -25,7 +25,7 @@ function Card({ server, lines }: { server: Server; lines: Line[] }) {
 export function OtherFields({ servers, drawn }: PictureProps & { drawn: string[] }) {
   const linesOf = (server: Server) =>
     server
-      .group("state")
+      .fields()
       .filter(({ name }) => !drawn.includes(name))
       .map(({ name }): Line => [name, textOf(server.field(name))]);
   const lines = servers.map(linesOf);
@@ -47,7 +47,7 @@ function latestReports(server: Server): Line[] {
   for (const track of server.tracks) {
     const isWrite = track.name === "last durable write";
     const value = (isWrite || track.section === "probe") && valueAt(track, server.event);
-    if (!value || track.name.endsWith("hash")) continue;
+    if (!value || track.name.endsWith("hash") || isTimer(track)) continue;
     groups.set(track.group, [
       ...(groups.get(track.group) ?? []),
       [isWrite ? "" : track.name, value],
