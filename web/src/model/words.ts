@@ -32,8 +32,28 @@ const COLOURS: Record<string, keyof Palette> = {
   durable: "ink",
 };
 
-function receiveWording({ events }: Model, row: number): Omit<Wording, "who"> {
-  const [label, text] = [events.label(row), events.text(row)];
+/** The answer in a message that carries a vote, such as "pre-vote: no". Empty for any other. */
+export function voteIn({ events }: Model, row: number): string {
+  if (!/vote|^prepare/i.test(events.label(row))) return "";
+  const send = events.origin[row] < 0 ? row : events.origin[row];
+  const text = events.text(send) || events.payload(send);
+  // The words of Raft and of two-phase commit, or a field of the message.
+  const found = /^t\d+ (?:pre-vote )?(yes|no)$|^(YES|NO) |granted\W+(true|false)/.exec(text);
+  if (!found) return "";
+  const isGranted = /^(yes|true)$/i.test(found.slice(1).join(""));
+  return `${/pre-vote|pre_vote\W+true/.test(text) ? "pre-vote" : "vote"}: ${isGranted ? "yes" : "no"}`;
+}
+
+// A narrow row is cut at its end, so a vote's answer comes before the type of its message.
+function messageWording(model: Model, row: number): [label: string, text: string] {
+  const [label, text] = [model.events.label(row), model.events.text(row)];
+  const vote = voteIn(model, row);
+  return vote ? [vote, `${label} ${text}`.trim()] : [label, text];
+}
+
+function receiveWording(model: Model, row: number): Omit<Wording, "who"> {
+  const { events } = model;
+  const [label, text] = messageWording(model, row);
   const remarks = [
     events.isLate(row) ? `late by ${duration(events.delay(row))}` : "",
     events.value(row) > 0 ? "duplicate" : "",
@@ -53,8 +73,10 @@ export function wording(model: Model, row: number): Wording {
       ? ""
       : events.payload(row).slice(0, 400).replaceAll("\n", ", ");
   switch (kind) {
-    case "send":
-      return { who: `${who} → ${peer}`, what: label, text: text || fields(), colour: "ink" };
+    case "send": {
+      const [what, content] = messageWording(model, row);
+      return { who: `${who} → ${peer}`, what, text: content || fields(), colour: "ink" };
+    }
     case "receive":
       return { who: `${who} ← ${peer}`, ...receiveWording(model, row) };
     case "drop":

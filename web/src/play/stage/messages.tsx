@@ -1,4 +1,5 @@
 // The messages in flight on the stage. With the keyboard, they are selected in their list.
+import { voteIn } from "../../model/words";
 import { type SelectionProps, isSelectedMessage, selectMessage } from "../selection";
 import type { Traffic } from "../traffic";
 import { type Layout, type Spot, abridged } from "./layout";
@@ -50,11 +51,16 @@ export function Messages(props: SelectionProps & { layout: Layout }) {
     width: 1.6 * radius,
     height: 1.6 * radius,
   }));
-  const messages = traffic.flightsAt(cursor).map(({ row, progress, isLost }) => {
+  // Votes are the first to get room for their labels.
+  const flights = traffic
+    .flightsAt(cursor)
+    .map((flight) => ({ ...flight, vote: voteIn(model, flight.row) }))
+    .sort((a, b) => +!a.vote - +!b.vote);
+  const messages = flights.map(({ row, progress, isLost, vote }) => {
     const [from, to] = [layout.get(events.node[row]), layout.get(events.peer[row])];
     if (!from || !to) return null;
     const { x, y, degrees } = positionBetween(from, to, progress);
-    const label = abridged(events.label(row), MAX_LABEL_LENGTH);
+    const label = vote || abridged(events.label(row), MAX_LABEL_LENGTH);
     const box = [y - 2 * RADIUS, y + 2 * RADIUS]
       .map((y) => ({ x, y, width: CHARACTER_WIDTH * label.length, height: LINE_HEIGHT }))
       .find((one) => !taken.some((other) => overlap(one, other)));
