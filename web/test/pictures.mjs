@@ -5,9 +5,10 @@ import { test } from "node:test";
 import { failingRun, root, seedbed, textOf, withPage, write } from "./harness.mjs";
 
 /** Writes picture.html of a short run, and returns the run's events. */
-function record(scenario, { showsState = true, flags = [] } = {}) {
+function record(scenario, { showsState = true, showsDetails = true, flags = [] } = {}) {
   const fields = [
     `show_state=${showsState}`,
+    `show_details=${showsDetails}`,
     "workload.operations=30",
     "faults.end_ms=1000",
     "limits.settle_ms=1000",
@@ -30,16 +31,46 @@ const at = ({ event }, use) =>
 const server = ({ node }) => `[data-server=n${node}]`;
 const textsOf = (page, selector) => page.locator(selector).allTextContents();
 
-test("show_state adds probes, and changes no other event", () => {
-  for (const system of ["raft", "two_phase_commit", "calvin", "saga"]) {
+const WITH_TIMERS = ["raft/calm", "two_phase_commit/calm", "calvin/calm", "saga/calm", "crdt/cart"];
+
+test("show_state and show_details add probes, and change no other event", () => {
+  for (const scenario of [...WITH_TIMERS, "dynamo/calm"]) {
     const [plain, shown] = [false, true].map((showsState) =>
-      record(`${system}/calm`, { showsState }).map(({ text }) => text),
+      record(scenario, { showsState }).map(({ text }) => text),
+    );
+    assert.equal(
+      shown.some((text) => /ShownState.*until_us/.test(text)),
+      WITH_TIMERS.includes(scenario),
+      scenario,
     );
     assert.deepEqual(
       shown.filter((text) => !text.includes("ShownState")),
       plain,
     );
   }
+});
+
+test("without show_details, servers report no timers and no commands", () => {
+  const events = record("raft/calm", { showsDetails: false });
+  assert.ok(!events.some(({ text }) => /ShownState.*(timer|new_entries)/.test(text)));
+});
+
+test("an entry's box has its command, and a timer has no card", async () => {
+  const put = lastMatch(
+    record("raft/calm"),
+    /ShownState.*\[(?<index>\d+),\d+,\W+(?<key>k\d)=(?<value>c[\d.]+)/,
+  );
+  await at(put, async (page) => {
+    const box = `${server(put)} [data-index="${put.index}"] .log-entry`;
+    assert.equal(await textOf(page, `${box} .log-command`), `${put.key}=${put.value}`);
+    assert.ok((await page.getAttribute(box, "title")).endsWith(`put ${put.key} "${put.value}"`));
+    assert.deepEqual(await textsOf(page, "[data-picture=fields]"), []);
+  });
+});
+
+test("a vote's answer comes before the type of its message", async () => {
+  const vote = lastMatch(record("raft/calm"), /sends RequestVoteResponse.*granted: true/);
+  await at(vote, async (page) => assert.match(await textOf(page, "body"), /vote: yes/));
 });
 
 test("Raft's picture has the entry that the leader commits", async () => {
@@ -51,7 +82,7 @@ test("Raft's picture has the entry that the leader commits", async () => {
     const { term, node, index } = commit;
     const fields = await textsOf(page, `${server(commit)} [data-field]`);
     assert.deepEqual(fields, ["leader", term, `n${node}`, index]);
-    assert.deepEqual(await textsOf(page, `[data-index="${index}"] .committed`), [term]);
+    assert.deepEqual(await textsOf(page, `[data-index="${index}"] .committed .log-term`), [term]);
     assert.ok((await textsOf(page, `[data-index="${index}"] .uncommitted`)).length >= 2);
   });
 });
@@ -88,6 +119,36 @@ test("a transaction of Calvin holds its locks when it is executed, and none stay
     assert.ok(held.includes(`W ${executed.epoch}.0.0`), held.join());
   });
   await at(events.at(-1), async (page) => assert.deepEqual(await textsOf(page, ".lock"), []));
+});
+
+test("Calvin's last transaction stays in the picture, with its state on each server", async () => {
+  const events = record("calvin/calm");
+  const executed = lastMatch(events, /Executed: id: \{epoch: (?<epoch>\d+)\}/);
+  await at(events.at(-1), async (page) => {
+    const row = `[data-row="${executed.epoch}.0.0"]`;
+    assert.match(await textOf(page, `${row} [data-field=operation]`), /^\w+\(.+\)$/);
+    assert.equal(await textOf(page, `${row} ${server(executed)}`), "done");
+  });
+});
+
+test("in the end Dynamo's picture has each key on three servers, which agree", async () => {
+  await at(record("dynamo/calm").at(-1), async (page) => {
+    const rows = await page.locator("[data-picture=keys] [data-row]:has(.key-version)").all();
+    assert.ok(rows.length > 0);
+    for (const row of rows)
+      assert.equal(await row.locator("td:has([data-field=clock])").count(), 3);
+    assert.deepEqual(await textsOf(page, "[data-picture=keys] .bad"), []);
+  });
+});
+
+test("the picture of a CRDT has the content of a cart", async () => {
+  const shown = lastMatch(
+    record("crdt/cart"),
+    /Shown: .*key: "(?<key>cart:\w+)", value: "(?<value>\{\w[^"]*)"/,
+  );
+  await at(shown, async (page) => {
+    assert.equal(await textOf(page, `[data-row="${shown.key}"] ${server(shown)}`), shown.value);
+  });
 });
 
 test("a saga's step is being undone when its compensation is sent", async () => {
