@@ -2,7 +2,7 @@
 //
 // A message from the page is {name, body}, with the port for its answer. A message to the page is
 // the share of the simulator that has been downloaded.
-/* global loadProgram, startSimulator */
+/* global importScripts, loadProgram, startSimulator */
 const version = self.location.search;
 importScripts(`simulator.js${version}`, `calls.js${version}`);
 

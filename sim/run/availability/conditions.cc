@@ -30,7 +30,7 @@ void ServiceConditions::follow(const TraceEvent& event) {
 
 void ServiceConditions::begin_fault(const TraceEvent& event) {
   const FaultInfo* const fault = find_fault(event.name);
-  if (fault != nullptr && !fault->order.empty()) {
+  if (fault != nullptr && !fault->order.empty() && fault->kind != FaultKind::kEarlyTimeout) {
     last_order_ =
         fact(event, fmt::format("the last planned operation: {} {}", event.name, event.bytes));
     return;

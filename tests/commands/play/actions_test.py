@@ -9,12 +9,17 @@ import unittest
 from player import SECOND, Case, Refused, changes_in, data_of, events_in
 
 SHORT_RAFT = ("raft/calm", "--set", "faults.end_ms=4000", "--set", "workload.operations=40")
-TAUGHT = ("raft/calm", "raft/lease", "two_phase_commit/calm", "calvin/calm", "saga/calm", "crdt/cart")
+TAUGHT = ("raft/calm", "raft/lease", "two_phase_commit/calm", "calvin/calm", "saga/calm",
+          "crdt/cart")
 BLAMELESS = ("pass", "expected-weakness", "assumption-broken", "inconclusive")
 
 
 def of_kind(events, kind):
     return [event for event in events if event.kind == kind]
+
+
+def servers_of(player):
+    return [node["name"] for node in player.run["nodes"] if node["is_server"]]
 
 
 class Actions(Case):
@@ -119,7 +124,8 @@ class Actions(Case):
         player = self.play(*SHORT_RAFT, "--quiet-start")
         self.assertEqual(of_kind(player.load(4 * SECOND - 1), "invoke"), [])
         follower = "n1" if player.leader(SECOND) != "n1" else "n2"
-        self.act_as_previewed(player, SECOND, "request", node=follower, function="put", subject="k1")
+        self.act_as_previewed(player, SECOND, "request", node=follower, function="put",
+                              subject="k1")
         player.act(2 * SECOND, "request", node=follower, function="get", subject="k1")
         put, get = player.state["requests"]
         self.assertIn(put["text"].split('"')[1], get["answer"])
@@ -253,7 +259,7 @@ class Students(SystemsCase):
     def test_any_server_of_any_system_can_be_lost_for_good(self):
         for scenario in self.scenario_of_each_system():
             player = self.play(scenario, "--set", "workload.operations=40")
-            for node in [one["name"] for one in player.run["nodes"] if one["is_server"]]:
+            for node in servers_of(player):
                 with self.subTest(scenario=scenario, node=node):
                     player.act(200_000, "crash", node=node, permanent=True)
                     self.assertIn(player.verdict()["name"], BLAMELESS)
@@ -265,7 +271,7 @@ class Students(SystemsCase):
             player = self.play(scenario, *SHORT_RAFT[1:], *start)
             for _ in range(20):
                 choice = draw.choice(player.state["request_choices"])
-                server = draw.choice([one["name"] for one in player.run["nodes"] if one["is_server"]])
+                server = draw.choice(servers_of(player))
                 kind, fields = draw.choices([
                     ("request", {"node": draw.choice(choice["servers"]),
                                  "function": choice["function"], "subject": choice["subject"]}),
