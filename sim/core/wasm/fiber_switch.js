@@ -2,7 +2,7 @@
 //
 // The module is linked with STACK_OVERFLOW_CHECK=2, which compares each new stack pointer with the
 // limits that are set here. An overflow therefore aborts before anything is written.
-/* global addToLibrary, abort, fibers, stackSave, stackRestore, ___set_stack_limits */
+/* global addToLibrary, Module, abort, fibers, stackSave, stackRestore, ___set_stack_limits */
 /* global _emscripten_stack_get_base, _emscripten_stack_get_end, _seedbed_run_fiber */
 addToLibrary({
   $fibers__deps: [
@@ -45,8 +45,8 @@ addToLibrary({
   seedbed_begin_fiber: (from, to, stackEnd) => {
     const resumed = fibers.suspend(from);
     fibers.useStack([to, stackEnd], to);
-    // Nobody else waits for this promise. It fails if the browser's call stack overflows.
-    _seedbed_run_fiber(to).catch((error) => abort(error.message));
+    // Nobody else waits for this promise. It fails on a trap, or if the call stack overflows.
+    _seedbed_run_fiber(to).catch((error) => Module["onAbort"](error.message));
     return resumed;
   },
 
