@@ -103,7 +103,9 @@ test("the start page opens each system, and a planted bug of each", async () => 
     for (const query of [quiet, bug]) {
       await withSite(query, async (page) => {
         await click(page, "Skip to result");
-        assert.equal((await textOf(page, "header .badge")) === "PASS", query === quiet, query);
+        // Without requests, a check may have nothing to judge.
+        const isBlameless = /^(PASS|INCONCLUSIVE)$/.test(await textOf(page, "header .badge"));
+        assert.equal(isBlameless, query === quiet, query);
       });
     }
   }

@@ -72,6 +72,11 @@ export class Player {
     return this.cursor.event >= (this.play.failure_event || this.play.last_event);
   }
 
+  /** The cursor stops there. A puzzle may have to go on after another check has broken. */
+  private get failureToStopAt() {
+    return this.play.puzzle ? 0 : this.play.failure_event;
+  }
+
   run() {
     this.pause();
     this.isRunning = true;
@@ -158,7 +163,7 @@ export class Player {
   }
 
   private async perform(request: ActRequest) {
-    const failureBefore = this.play.failure_event;
+    const failureBefore = this.failureToStopAt;
     const preview = await this.server.preview(request);
     if (preview) await this.showPreview(preview);
     const after = preview?.kept ?? request.after;
@@ -171,7 +176,7 @@ export class Player {
     this.actions =
       action.kind === "undo" ? this.actions.slice(0, -1) : [...this.actions, { timeUs, action }];
     await this.show(update, update.time_us ?? request.time_us);
-    const failure = this.play.failure_event;
+    const failure = this.failureToStopAt;
     if (failure && failure !== failureBefore && this.hasVerdict) this.stopAt(failure);
   }
 
@@ -205,7 +210,7 @@ export class Player {
   }
 
   private moveTo(next: Cursor) {
-    if (this.passes(next, this.play.failure_event)) return this.stopAt(this.play.failure_event);
+    if (this.passes(next, this.failureToStopAt)) return this.stopAt(this.failureToStopAt);
     this.cursor = next;
     const isShort = () => !this.isLoaded({ event: next.event + LOOKAHEAD_EVENTS });
     if (!this.isBusy && isShort()) this.enqueue(() => this.loadWhile(isShort));
