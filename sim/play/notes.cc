@@ -61,7 +61,7 @@ void add_losses(const PlayedRun& run, const std::vector<ListedFault>& faults,
   }
 }
 
-// Follows the servers that are crashed or paused, for as long as they are more than `budget` allows.
+// Follows the servers that are crashed or paused, while they are more than `budget` allows.
 void add_outages(const PlayedRun& run, const ServerBudget& budget, std::vector<Note>& notes) {
   std::set<NodeId> down;
   size_t noted = 0;  // the number in the note that is still open

@@ -27,7 +27,7 @@ foreach(source IN LISTS sources)
   endif()
 endforeach()
 set(play ${optional})
-list(FILTER play INCLUDE REGEX ^play/)
+list(FILTER play INCLUDE REGEX "^(play/|learn/puzzle_file)")
 list(JOIN verbs "|" verbs)
 
 seedbed_library(cli DEPENDS
@@ -38,8 +38,8 @@ seedbed_library(cli_play DEPENDS seedbed::cli seedbed::play
   COLD GROUPS tools/cli/play/http_server ONLY ${play})
 list(REMOVE_ITEM optional ${play})
 seedbed_library(cli_optional DEPENDS
-  seedbed::cli seedbed::cli_play seedbed::run seedbed::guest seedbed::image seedbed::real seedbed::compose
-  seedbed::program_plan seedbed::driver_optional
+  seedbed::cli seedbed::cli_play seedbed::run seedbed::guest seedbed::image seedbed::real
+  seedbed::compose seedbed::program_plan seedbed::driver_optional
   COLD ONLY ${optional})
 seedbed_link_optional(seedbed_cli seedbed::cli_optional)
 # The archives call each other. A test that enters only one command may need a third pass.

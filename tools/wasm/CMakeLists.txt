@@ -6,7 +6,8 @@ function(seedbed_wasm_program name export)
   seedbed_compile_as(cold ${name})
   set_target_properties(${name} PROPERTIES LINK_DEPENDS ${fibers} SEEDBED_LEAN ON)
   # Above -O1, Emscripten needs a later Binaryen than the one that conda-forge gives it.
-  target_link_options(${name} PRIVATE -O1 -Wno-version-check --no-entry --js-library=${fibers} -Wno-experimental
+  target_link_options(${name} PRIVATE -O1 -Wno-version-check -Wno-experimental
+    --no-entry --js-library=${fibers}
     -sJSPI -sJSPI_EXPORTS=seedbed_run_fiber,${export} -sSTACK_OVERFLOW_CHECK=2 -sSTACK_SIZE=1MB
     -sEXPORTED_FUNCTIONS=_seedbed_run_fiber,_${export},_free
     -sEXPORTED_RUNTIME_METHODS=stringToNewUTF8,UTF8ToString

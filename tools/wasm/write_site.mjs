@@ -66,10 +66,12 @@ function licenses() {
     .join("\n");
 }
 
-const puzzleFile = publish(join(root, "exercises/puzzles.textproto"), "puzzles.textproto");
-const { protocols, puzzles } = JSON.parse(
-  await ask("catalogue", { puzzles: read(site, puzzleFile) }),
-);
+const puzzleFolder = join(root, "exercises/puzzles");
+const puzzleText = readdirSync(puzzleFolder)
+  .sort()
+  .map((file) => read(puzzleFolder, file))
+  .join("");
+const { protocols, puzzles } = JSON.parse(await ask("catalogue", { puzzles: puzzleText }));
 
 // A system is a folder of scenarios, which may be those of several protocols.
 const systems = [];
@@ -82,6 +84,7 @@ for (const { name } of protocols.filter(({ name }) => existsSync(join(root, "sce
 }
 const data = { kind: "site", title: "Play", version, revision, manual, systems, puzzles };
 writeFileSync(join(site, "index.html"), await ask("start", data));
+writeFileSync(join(site, "puzzles.textproto"), puzzleText);
 writeFileSync(join(site, "licenses.txt"), licenses());
 const compressed = gzipSync(readFileSync(join(programs, "simulator.wasm")), { level: 9 });
 writeFileSync(join(site, "simulator.wasm.gzip"), compressed);

@@ -9,9 +9,9 @@
 #include "tools/cli/common/arguments.h"
 #include "tools/cli/common/partial_program.h"
 #include "tools/cli/learn/exercise_folder.h"
+#include "tools/cli/learn/puzzle_file.h"
 #include "tools/cli/learn/puzzles.h"
 #include "tools/cli/learn/solutions.h"
-#include "tools/cli/play/puzzle_file.h"
 
 namespace seedbed::learn {
 namespace {
@@ -69,7 +69,7 @@ int grade_own_folder(const Course& course, const LearnArguments& arguments) {
 
 int print_puzzles(const Course& course, const LearnArguments& arguments) {
   if (!arguments.puzzle) return list_puzzles(course);
-  const play::Puzzle puzzle = play::read_puzzle(course.context(), *arguments.puzzle);
+  const play::Puzzle puzzle = read_puzzle(course.context(), *arguments.puzzle);
   const uint64_t hints = parse_count("--hints", arguments.hints, 0, puzzle.hint_size());
   return show_puzzle(course, puzzle, static_cast<int>(hints));
 }

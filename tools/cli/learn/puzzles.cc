@@ -3,12 +3,12 @@
 #include <fmt/format.h>
 
 #include "sim/report/text.h"
-#include "tools/cli/play/puzzle_file.h"
+#include "tools/cli/learn/puzzle_file.h"
 
 namespace seedbed::learn {
 
 int list_puzzles(const Course& course) {
-  const play::Puzzles puzzles = play::read_puzzles(course.context());
+  const play::Puzzles puzzles = read_puzzles(course.context());
   Page page;
   for (const play::Puzzle& puzzle : puzzles.puzzle()) {
     page.hanging(fmt::format("  {:<26}", puzzle.name()),

@@ -1,5 +1,5 @@
 // Puzzles: tasks that a learner solves by injecting faults in `seedbed play`. They are defined in
-// exercises/puzzles.textproto.
+// exercises/puzzles.
 #pragma once
 
 #include "sim/play/puzzle.pb.h"

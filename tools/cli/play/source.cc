@@ -8,7 +8,7 @@
 #include "tools/cli/common/reproducers.h"
 #include "tools/cli/learn/course.h"
 #include "tools/cli/learn/played_exercise.h"
-#include "tools/cli/play/puzzle_file.h"
+#include "tools/cli/learn/puzzle_file.h"
 
 namespace seedbed::play {
 namespace {
@@ -32,7 +32,7 @@ Reproducer changed_reproducer(const PlayArguments& arguments, const Context& con
 Opening opening_for(const PlayArguments& arguments, Runner& runner, const Context& context) {
   const OpeningOptions options{.quiet_start = arguments.quiet_start};
   if (arguments.puzzle) {
-    const Puzzle puzzle = read_puzzle(context, *arguments.puzzle);
+    const Puzzle puzzle = learn::read_puzzle(context, *arguments.puzzle);
     return open_puzzle(runner, puzzle, select(context, {}, puzzle.scenario()).scenario, options);
   }
   if (!arguments.source) {

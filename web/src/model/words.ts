@@ -41,7 +41,8 @@ export function voteIn({ events }: Model, row: number): string {
   const found = /^t\d+ (?:pre-vote )?(yes|no)$|^(YES|NO) |granted\W+(true|false)/.exec(text);
   if (!found) return "";
   const isGranted = /^(yes|true)$/i.test(found.slice(1).join(""));
-  return `${/pre-vote|pre_vote\W+true/.test(text) ? "pre-vote" : "vote"}: ${isGranted ? "yes" : "no"}`;
+  const kind = /pre-vote|pre_vote\W+true/.test(text) ? "pre-vote" : "vote";
+  return `${kind}: ${isGranted ? "yes" : "no"}`;
 }
 
 // A narrow row is cut at its end, so a vote's answer comes before the type of its message.

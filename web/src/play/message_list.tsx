@@ -48,7 +48,6 @@ export function MessageList(props: SelectionProps) {
   const { player, selection } = props;
   const { model, traffic, cursor } = player;
   const { events } = model;
-  const name = (node: number) => nodeName(model, node);
   const inFlight = traffic.flightsAt(cursor).map(({ row }) => row);
   const rows = [...new Set([...inFlight, ...traffic.recentSends(cursor, RECENT_MESSAGES)])].sort(
     (a, b) => b - a,
@@ -62,11 +61,12 @@ export function MessageList(props: SelectionProps) {
         {rows.length === 0 && <li class="muted">No message has been sent yet.</li>}
         {rows.map((row, i) => {
           const { who, what, text } = wording(model, row);
+          const ends = [events.node[row], events.peer[row]].map((node) => nodeName(model, node));
           return (
             <li key={row}>
               <button
                 data-send={events.index[row]}
-                data-message={`${name(events.node[row])} ${name(events.peer[row])} ${events.label(row)}`}
+                data-message={[...ends, events.label(row)].join(" ")}
                 title={text}
                 tabIndex={i === 0 ? 0 : -1}
                 aria-pressed={isSelectedMessage(selection, row)}

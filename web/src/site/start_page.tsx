@@ -23,7 +23,7 @@ const INTRODUCTIONS = new Map<string, Introduction>(
     },
     calvin: {
       title: "Calvin",
-      text: "Servers first agree on an order of transactions, and then need no votes to commit them.",
+      text: "Servers first agree on an order of transactions, and then commit them without votes.",
       run: "scenario=calvin/calm",
     },
     saga: {
@@ -72,7 +72,7 @@ function SystemCard({ site, system }: { site: SiteData; system: System }) {
         <ul>
           {bugs.map((bug) => (
             <li>
-              <a href={bug.file ? `?bug=${bug.name}` : `?${run}&mutant=${bug.name}`}>{bug.name}</a>:{" "}
+              <a href={`?${bug.file ? "bug" : `${run}&mutant`}=${bug.name}`}>{bug.name}</a>:{" "}
               {bug.wrong}
             </li>
           ))}
