@@ -29,6 +29,7 @@ async function compileSimulator() {
 }
 
 const simulator = compileSimulator().then((module) => startSimulator(loadProgram, module));
+simulator.catch(() => {}); // each request reports the failure
 
 async function answer({ name, body }) {
   if (name === "open") {

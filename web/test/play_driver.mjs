@@ -55,8 +55,8 @@ async function cut(page, { nodes, others, permanent }) {
 }
 
 /**
- * Makes the clicks for an Action of src/play/requests.ts. Instead of `event`, it may have `message`:
- * "SENDER RECEIVER TYPE" of the latest such message.
+ * Makes the clicks for an Action of src/play/requests.ts. Instead of `event`, it may have
+ * `message`: "SENDER RECEIVER TYPE" of the latest such message.
  */
 export async function perform(page, action) {
   if (action.node) await selectNode(page, action.node);
