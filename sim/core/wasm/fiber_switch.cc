@@ -24,7 +24,7 @@ transfer_t handed_over;
 
 extern "C" {
 
-// Both block until somebody switches to `from`.
+// Both block until another context switches to `from`.
 void seedbed_begin_fiber(void* from, void* to, void* stack_end);
 void seedbed_switch_fiber(void* from, void* to);
 
