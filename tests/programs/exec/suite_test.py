@@ -106,10 +106,13 @@ class Suites(SuiteCase):
         self.assertRegex(done.stdout, r"status 1\n +\| 21\n(.*\n){8} +\| 30\n")
 
     def test_seeds_go_first_to_a_test_with_a_timer(self):
-        command = self.runner(a="echo -n a >>seen", b="echo -n b >>seen; sleep 1")
+        # The order also follows real time, so any four of the five with a timer may be held up.
+        tests = {f"plain{n}": "echo -n p >>seen" for n in range(5)}
+        tests |= {f"timer{n}": "echo -n t >>seen; sleep 1" for n in range(5)}
         self.call(SEEDBED, "exec", "--workers", "1", "--seeds", "2", "--shared-path", "seen",
-                  *NO_STALLS, *command)
-        self.assertEqual((self.folder / "seen").read_text(), "abba")
+                  *NO_STALLS, *self.runner(**tests))
+        seen = (self.folder / "seen").read_text()
+        self.assertEqual((sorted(seen[:10]), seen[10]), (sorted("pt" * 5), "t"))
 
     def test_shards_divide_the_tests(self):
         command = self.runner(a="true", b="true", c="true")
