@@ -96,6 +96,24 @@ struct Overloaded : Cases... {
 template <class... Cases>
 Overloaded(Cases...) -> Overloaded<Cases...>;
 
+// The first of the consecutive entries up to `last` that have its term. A planted bug can leave the
+// terms out of order, so the newest entries are read one by one. Older ones are bisected.
+[[gnu::cold]] LogIndex start_of_term(const Log& log, LogIndex last) {
+  constexpr LogIndex kNewestEntries = 256;
+  const Term term = log.at(last).term;
+  LogIndex first = last;
+  for (LogIndex lowest = log.first_index(); lowest < first;) {
+    const bool is_new = log.last_index() - first < kNewestEntries;
+    const LogIndex tried = is_new ? first - 1 : lowest + (first - lowest) / 2;
+    if (log.term_at(tried) == term) {
+      first = tried;
+    } else {
+      lowest = tried + 1;
+    }
+  }
+  return first;
+}
+
 }  // namespace
 
 Replica::Replica(Env& env, ReplicaOptions options)
@@ -300,9 +318,7 @@ void Replica::carry_out_effects() {
   std::vector<std::string> runs;  // of entries with the same term
   for (LogIndex last = log.last_index(); last >= log.first_index() && runs.size() < kMaxRuns;) {
     const Term term = log.at(last).term;
-    // A linear search, because a planted bug can leave the terms out of order.
-    LogIndex first = last;
-    while (first > log.first_index() && log.term_at(first - 1) == term) --first;
+    const LogIndex first = start_of_term(log, last);
     runs.insert(runs.begin(), fmt::format("[{},{},{}]", first, last, number(term)));
     last = first - 1;
   }
