@@ -32,7 +32,7 @@ consumer_test(FindsThatPublicStructsOnlyGrowAtTheirEnd LABELS slow
 consumer_test(KeepsTheMeaningOfEarlierInitialisers LABELS slow
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/initialisers ${CMAKE_CXX_COMPILER} ${prefix}
   PROPERTIES FIXTURES_REQUIRED installed_package)
-consumer_test(CompilesTheExamplesOfTheSecondRelease LABELS slow
+consumer_test(CompilesTheExamplesOfTheSecondRelease LABELS slow full
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/examples ${CMAKE_CXX_COMPILER} ${prefix}
     ${PROJECT_SOURCE_DIR}/tests/released/examples-3b3874d2 ${place}/examples
   PROPERTIES FIXTURES_REQUIRED installed_package)

@@ -1,4 +1,4 @@
-seedbed_test(tidy SLOW Tree.IsFormatted)
+seedbed_test(tidy SLOW Tree.IsFormatted Tree.HasNoExceptionThatExcusesNothing)
 seedbed_script_test(Lint.SelectsTheNewFilesOfAllCommits
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/linted_files)
 seedbed_script_test(Lint.TellsWhenALinterCannotRun

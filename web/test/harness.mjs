@@ -24,6 +24,9 @@ after(async () => {
   rmSync(folder, { recursive: true });
 });
 
+/** The options of a test that takes long or repeats another, so that only --full runs it. */
+export const ONLY_IN_FULL = { skip: !process.env.SEEDBED_FULL };
+
 export const read = (name) => readFileSync(join(folder, name), "utf8");
 export const write = (name, text) => writeFileSync(join(folder, name), text, { mode: 0o755 });
 

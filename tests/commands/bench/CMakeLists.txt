@@ -39,6 +39,6 @@ target_link_libraries(seedbed_bench PRIVATE
   benchmark::benchmark
   benchmark::benchmark_main)
 seedbed_compile_as(kernel seedbed_bench)
-seedbed_script_test(bench.smoke LABELS slow
+seedbed_script_test(bench.smoke LABELS slow full
   COMMAND $<TARGET_FILE:seedbed_bench> --benchmark_min_time=0.0001
     "--benchmark_filter=-/(500|5000|10000+)|Public")

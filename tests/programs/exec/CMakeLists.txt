@@ -9,7 +9,7 @@ seedbed_python_suites(Exec stalls_test.py
   SLOW Breakpoints Spins Races
   FULL GoRaces)
 seedbed_python_suites(Exec runtimes_test.py QUICK Variables Files SLOW NodeJs)
-seedbed_python_suites(Exec lines_test.py QUICK PythonLines FULL JavaRaces NodeJsLimits)
+seedbed_python_suites(Exec lines_test.py SLOW PythonLines FULL JavaRaces NodeJsLimits)
 seedbed_python_suites(Exec stall_sites_test.py QUICK Emulation SLOW Scenarios FULL GoInitialization)
 seedbed_python_suites(Exec starts_test.py
   QUICK Groups.test_twenty_seeds

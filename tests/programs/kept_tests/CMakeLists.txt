@@ -5,7 +5,7 @@ seedbed_python_suites(KeptTests regress_test.py
   FULL Bugs)
 seedbed_python_suites(KeptTests store_test.py SLOW Store)
 seedbed_python_suites(PresentCode present_code_test.py
-  SLOW Kinds.test_a_reproducer_gets Kinds.test_a_reproducer_from Inputs Searches Suites
+  SLOW Kinds.test_a_reproducer_gets Inputs Searches Suites
   FULL Kinds)
 seedbed_python_suites(Identity identity_test.py
   QUICK Runtimes.test_python

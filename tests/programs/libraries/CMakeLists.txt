@@ -2,6 +2,7 @@
 seedbed_test(libraries DEPENDS test_shell
   SLOW */Projects.* */Records.* GoTest.*
   FULL */Projects.*/cpp */Projects.*/java* */Projects.*/rust Packages.*
+    */Records.*/cpp */Records.*/rust
     GoTest.AFunctionIsAClientOfEtcd GoTest.AKeptReproducer* GoTest.EachWayToFail*
     GoTest.RolesOfRealServers*)
 add_dependencies(libraries_test seedbed)

@@ -1,5 +1,5 @@
 # Limits and costs of programs on a busy machine, through the command line.
 seedbed_python_suites(Load load_test.py QUICK Memory SLOW Starved Backstop Hangs Costs)
 # Shortages of the host. FullFolder and Kills exit with 77 where user namespaces are refused.
-seedbed_python_suites(Host host_test.py QUICK Limits SLOW FullFolder Kills)
+seedbed_python_suites(Host host_test.py SLOW Limits FullFolder Kills)
 seedbed_python_suites(Flood flood_test.py SLOW EndlessOutput)

@@ -1,5 +1,5 @@
 seedbed_test(servers DEPENDS seedbed::servers seedbed::explore
-  SLOW Snapshots.Run*
+  SLOW Snapshots.Run* Snapshots.ServeVariantsWithout* Snapshots.SkipALong*
   FULL Snapshots.RunJava Snapshots.RunRedis)
 
 seedbed_python_suites(Snapshots shared_start_test.py

@@ -65,12 +65,17 @@ def expect_planted_difference(results: Results) -> None:
                    bool(gcc and clang and gcc != clang))
 
 
+def broadest(scenarios: list[str]) -> list[str]:
+    """A system's `everything` scenarios draw the faults and options of its other ones."""
+    return [name for name in scenarios if "/everything" in name] or scenarios
+
+
 def scenarios_of_ci(results: Results) -> list[str]:
     changed = changed_systems()
     if others := changed[CHANGED_SYSTEMS_IN_CI:]:
         results.say("note", f"these changed too, but only --full sanitizes: {', '.join(others)}")
     systems = ["raft", "maelstrom", *changed[:CHANGED_SYSTEMS_IN_CI]]
-    return sorted({name for system in systems for name in scenarios_of(system)})
+    return sorted({name for system in systems for name in broadest(scenarios_of(system))})
 
 
 def run_under_both_sanitizers(is_full: bool, results: Results) -> bool:
