@@ -69,7 +69,7 @@ std::vector<OptionSpec> option_specs() {
       {"check_health", "every server must run and be ready again after the faults"},
       {"ignore_shared_mounts", "failures count although nodes use a shared mount or a host socket"},
       {"data", "the file system under /data: see docs/reference/data_directory.md"},
-      {"exec", "set by `seedbed exec`: see docs/reference/exec.md"},
+      {"exec", "set by `seedbed exec`: see docs/reference/commands/exec.md"},
       {"kit", "an adapter, and the workload for it: see docs/reference/server_kit.md"},
       {"never_logged", "a pattern that no log may contain: see docs/reference/invariants.md"},
       {"no_rows", "an SQL query that must return no rows in the end"},

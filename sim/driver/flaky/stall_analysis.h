@@ -1,5 +1,5 @@
 // Shortens the stalls of a shrunk failure, and tells a race from a tight timeout by experiments.
-// docs/reference/exec.md describes them. None of them reads what the command prints.
+// docs/reference/commands/exec.md describes them. None of them reads what the command prints.
 //
 //   const StallAnalysis analysis = analyse_stalls(runner, shrunk, is_late);
 #pragma once

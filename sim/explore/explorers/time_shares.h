@@ -1,7 +1,7 @@
-// TimeShares: divides the time of `auto` between uniform seeds and `mutate`. No strategy finds easy
-// bugs sooner than uniform seeds, and only `mutate` has found bugs that they miss
-// (results/mutants.md). Costs are counted in events, so that a hunt makes the same trials on every
-// machine.
+// TimeShares: divides the time of `auto` between uniform seeds and `mutate`. Uniform seeds come
+// first, because they find most planted bugs within a second; `mutate` is for bugs that need
+// several faults (results/mutants.md). Costs are counted in events, so that a hunt makes the same
+// trials on every machine.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
-// The formats in which other tools show a run. docs/reference/exports.md describes them. To add
-// one: a file with its writer, and a row in run_format.cc.
+// The formats in which other tools show a run. docs/reference/commands/export.md describes
+// them. To add one: a file with its writer, and a row in run_format.cc.
 #pragma once
 
 #include <cstddef>

@@ -5,7 +5,7 @@
 
 Takes planted bugs from reproducers.txt, one system after the other, and records the run of each
 pinned seed. Every claim of the explanation is then checked with `replay` of an edited reproducer.
-Prints a line for each seed, and the figures of results/explanations.md.
+Prints a line for each seed, and the tables of results/explanations.md.
 """
 
 import argparse
@@ -22,10 +22,10 @@ from typing import Any
 Json = dict[str, Any]
 
 # The outcomes in which a claim was confirmed.
-DECISIVE = "passes without the decisive faults"
+CAUSES_NEEDED = "passes without the faults that are named as causes"
 NONE_NEEDED = "fails without any fault"
 NONE_NEEDED_OTHER_TIMING = "fails without any fault, with the named timing"
-CONFIRMED = (DECISIVE, NONE_NEEDED, NONE_NEEDED_OTHER_TIMING)
+CONFIRMED = (CAUSES_NEEDED, NONE_NEEDED, NONE_NEEDED_OTHER_TIMING)
 
 
 @dataclass
@@ -107,7 +107,8 @@ def measure(program: str, bug: list[str], folder: Path) -> Measured:
         outcome = confirmed if sufficient_confirmed else "wrong"
     else:
         result = replay_with(program, path, faults - decisive)
-        outcome = DECISIVE if result["verdict"] == "pass" else f"ends in {result['verdict']}"
+        verdict = result["verdict"]
+        outcome = CAUSES_NEEDED if verdict == "pass" else f"ends in {verdict}"
         if shows(result, failure):
             outcome = "wrong"
     return Measured(
@@ -121,23 +122,23 @@ def measure(program: str, bug: list[str], folder: Path) -> Measured:
     )
 
 
-def spread(values: list[float]) -> str:
+def print_spread(quantity: str, values: list[float]) -> None:
     ninth_decile = sorted(values)[len(values) * 9 // 10]
-    return f"median {statistics.median(values):g}, 90 % {ninth_decile:g}, most {max(values):g}"
+    print(f"| {quantity} | {statistics.median(values):g} | {ninth_decile:g} | {max(values):g} |")
 
 
 def summarise(results: list[Measured]) -> None:
-    print(f"\nconfirmed: {sum(one.outcome in CONFIRMED for one in results)} of {len(results)}")
-    for outcome in sorted({one.outcome for one in results}):
-        print(f"  {outcome}: {sum(one.outcome == outcome for one in results)}")
-    if decisive := [one for one in results if one.outcome == DECISIVE]:
-        print("faults of a run:", spread([one.faults for one in decisive]))
-        print("named as causes:", spread([one.causes for one in decisive]))
-        print("with their substitutes:", spread([one.named for one in decisive]))
-        print("at most 10 in all:", sum(one.named <= 10 for one in decisive))
-    print("sufficient set confirmed:", sum(one.sufficient_confirmed for one in results))
-    print("a passing run found:", sum(one.has_nearest_pass for one in results))
-    print("processor seconds:", spread([round(one.seconds, 1) for one in results]))
+    print(f"\n| outcome | runs, of {len(results)} |\n|---|---|")
+    for outcome in dict.fromkeys([*CONFIRMED, *(one.outcome for one in results)]):
+        print(f"| {outcome} | {sum(one.outcome == outcome for one in results)} |")
+    print(f"\nThe sufficient set was confirmed in {sum(o.sufficient_confirmed for o in results)} "
+          f"runs, and a passing run was found near {sum(o.has_nearest_pass for o in results)}.")
+    print("\n| for one run | median | 90th percentile | maximum |\n|---|---|---|---|")
+    if with_causes := [one for one in results if one.outcome == CAUSES_NEEDED]:
+        print_spread("faults", [one.faults for one in with_causes])
+        print_spread("faults that are named as causes", [one.causes for one in with_causes])
+        print_spread("the same, with their substitutes", [one.named for one in with_causes])
+    print_spread("core-seconds of `explain`", [round(one.seconds, 1) for one in results])
 
 
 def main() -> None:

@@ -91,9 +91,9 @@ std::string discovery_text(const FeatureSpectrum& spectrum) {
   const Discovery estimate = estimate_discovery(spectrum);
   const double runs_per_discovery = 1 / estimate.chance_per_run;
   return fmt::format(
-      "something new in {}; twice the time: about {} more than {}",
+      "{} would show something new; twice the time would add about {} to the {}",
       runs_per_discovery < 1.5 ? "most runs"
-                               : fmt::format("1 run of {}", rounded_text(runs_per_discovery)),
+                               : fmt::format("1 run in {}", rounded_text(runs_per_discovery)),
       rounded_text(estimate.in_as_many_again), count_text(spectrum.features, "feature"));
 }
 

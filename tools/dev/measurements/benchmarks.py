@@ -43,8 +43,8 @@ def kernel(options: Options) -> None:
         ["uncompressed trace of the echo, bytes per event",
          found["BM_WorldWithFaultsAndTrace/5"]["trace_bytes_per_event"]],
         ["the same for `raft/everything`, seed 3", trace_bytes_per_event("raft/everything")]]
-    fill("kernel", parts=table(["quantity", "measured"], rows,
-                               f"Medians of {rounds} rounds:" if rounds > 1 else "One round:"))
+    fill("speed", parts=table(["quantity", "measured"], rows,
+                              f"Medians of {rounds} rounds:" if rounds > 1 else "One round:"))
 
 
 def raft(options: Options) -> None:
@@ -55,8 +55,9 @@ def raft(options: Options) -> None:
                                  ("250", "Saturated", 250)]:
         plain, checked = (found[f"BM_Raft{name}{suffix}/{clients}"] for suffix in ("", "Checked"))
         rows.append([label, plain["items_per_second"], checked["items_per_second"], checked["MiB"]])
-    fill("raft", rates=table(["clients", "no checks", "all checks", "MiB, all checks"], rows,
-                             f"Acknowledged operations per core-second, medians of {rounds}:"))
+    fill("speed", raft_clients=table(
+        ["clients", "no checks", "all checks", "MiB, all checks"], rows,
+        f"Acknowledged operations per core-second, medians of {rounds}:"))
 
 
 def two_phase_commit(options: Options) -> None:
@@ -67,7 +68,7 @@ def two_phase_commit(options: Options) -> None:
         plain, checked = (found[f"BM_TwoPhaseCommit{suffix}/{count}"] for suffix in ("", "Checked"))
         rows.append([count, plain["items_per_second"], checked["items_per_second"],
                      plain["events"], plain["messages"]])
-    fill("two_phase_commit", rates=table(
+    fill("speed", two_phase_commit=table(
         ["participants", "no checks", "all checks", "events each", "messages each"], rows,
         f"Transactions per core-second, medians of {rounds}:"))
 

@@ -44,5 +44,4 @@ def mutants(options: Options) -> None:
 
 def explanations(options: Options) -> None:
     text = run(SCRIPTS / "explanations.py", SEEDBED, "--count", options.size(23)).text
-    summary = text.split("\n\n")[-1]
-    fill("explanations", summary=f"```\n{summary}```")
+    fill("explanations", summary=text.partition("\n\n")[2])

@@ -1,7 +1,7 @@
 """The pages that report hunts and sweeps of the built-in systems."""
 import re
 import tempfile
-from collections import Counter, defaultdict
+from collections import Counter
 from functools import cache
 from pathlib import Path
 from statistics import median
@@ -23,7 +23,7 @@ def scenarios(pattern: str) -> list[str]:
 
 @cache
 def campaign_hunt(scenario: str, seeds: int) -> Output:
-    """The pages `speed` and `campaign` share these hunts."""
+    """The pages `speed` and `false_alarms` share these hunts."""
     return hunt(scenario, f"{FIRST_SEED}..{FIRST_SEED + seeds - 1}")
 
 
@@ -40,7 +40,7 @@ def speed(options: Options) -> None:
 
 def campaign(options: Options) -> None:
     many, few = options.size(EVERYTHING_SEEDS), options.size(OTHER_SEEDS)
-    folders: dict[str, Counter[str]] = defaultdict(Counter)
+    total = Counter[str]()
     rows: list[Row] = []
     findings = []
     for name in scenarios("*/*"):
@@ -48,18 +48,16 @@ def campaign(options: Options) -> None:
             continue
         result = campaign_hunt(name, many if "/everything" in name else few).json
         counts = Counter(result["verdicts"])
-        folders[name.split("/")[0]] += counts
+        total += counts
         weaknesses = [probe for probe, hits in result["probes"].items()
                       if hits and re.fullmatch(r"\w+-[WAL]\d+", probe)]
         rows.append([name, *(counts[verdict] for verdict in VERDICTS), " ".join(weaknesses)])
         findings += [f"- `{name}`, seed {one['seed']}: {one['verdict']}, `{one['check']}`"
                      for one in result["groups"]]
-    total = sum(folders.values(), Counter[str]())
     seen = [verdict for verdict in VERDICTS if total[verdict]]
     write_csv("campaign", ["scenario", *VERDICTS, "weaknesses"], rows)
-    fill("campaign", verdicts=table(
-        ["scenarios", *seen],
-        ([name, *(counts[verdict] for verdict in seen)] for name, counts in folders.items()),
+    fill("false_alarms", verdicts=table(
+        seen, [[total[verdict] for verdict in seen]],
         f"{total.total():,} runs of {len(rows)} scenarios had **{total['violation']} violations "
         f"and {total['liveness']} liveness failures**.\nEach `everything` ran {many} seeds and "
         f"each other scenario {few}, from seed {FIRST_SEED}.") + "\n\n" + "\n".join(findings))
@@ -83,17 +81,6 @@ def elections(options: Options) -> None:
                      seeds - stable - excused])
     fill("elections", verdicts=table(["scenario", "stable leader", "RAFT-L1", "failed"], rows,
                                      f"`seedbed hunt raft/SCENARIO --seeds {seeds}`:"))
-
-
-def settling(options: Options) -> None:
-    seeds = options.size(50)
-    rows = []
-    for name in ("raft/everything", "calvin/everything", "choreography/everything"):
-        early, whole = (hunt(name, seeds, "--twice", 0, "--set", f"limits.settle_early={value}")
-                        for value in ("true", "false"))
-        rows.append([name, f"{100 * (1 - early.json['events'] / whole.json['events']):.1f} %"])
-    fill("settling", saved=table(["scenario", "events saved"], rows,
-                                 f"Seeds 1 to {seeds}, with and without the field:"))
 
 
 def hundred_nodes(_: Options) -> None:

@@ -80,7 +80,7 @@ CASES = [
 # Besides these pairs, each size is compared with its tenth.
 COMPARED_WITH = {"hot_loop": "hot_loop_xbatch", "stretches_after_spin": "stretches",
                  "unused_code": "unused_code_no_stalls"}
-# The tables of results/computing.md: each case, and what its program does.
+# The tables of results/programs.md: each case, and what its program does.
 PUBLISHED = {
     "work": {"busy_loop": "works until another thread's timer expires",
              "calibration": "enlarges a loop until it takes a microsecond",
@@ -194,5 +194,5 @@ def computing(options: Options) -> None:
         for block, descriptions in PUBLISHED.items():
             rows = [published_row(cases[name], description, folder, options.size(1))
                     for name, description in descriptions.items()]
-            fill("computing", **{block: table(
+            fill("programs", **{block: table(
                 ["case", "the program", "seeds", "one native run", "Seedbed, all seeds"], rows)})

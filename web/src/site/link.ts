@@ -1,6 +1,7 @@
-// Link: a moment of a run, as the query of the site's address. docs/reference/play.md specifies it.
+// Link: a moment of a run, as the query of the site's address.
+// docs/reference/commands/play.md specifies it.
 //
-//   ?scenario=raft/calm&seed=1&do=1+crash+node:n1&at=1.143&version=0.5.1
+//   ?scenario=raft/calm&seed=1&do=1+crash+node:n1&at=1.143&version=0.6.0
 //
 // Anybody can write an address, so this file accepts only known names and bounded amounts. The
 // session checks each action as it checks a click.
