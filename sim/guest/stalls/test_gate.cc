@@ -1,6 +1,7 @@
 #include "sim/guest/stalls/test_gate.h"
 
 #include <linux/futex.h>
+#include <sys/socket.h>
 
 #include <algorithm>
 
@@ -17,7 +18,7 @@ constexpr size_t kMaxTestReportBytes = size_t{256} << 20;
 constexpr std::string_view kCallsOfTimers[] = {
     "alarm",    "clock_nanosleep", "epoll_pwait", "epoll_wait",   "futex",         "nanosleep",
     "pselect6", "select",          "setitimer",   "timer_create", "timerfd_create"};
-constexpr std::string_view kCallsOfSockets[] = {"connect", "socket", "socketpair"};
+constexpr std::string_view kCallsOfSockets[] = {"listen", "sendmsg", "sendto", "socketpair"};
 
 }  // namespace
 
@@ -50,7 +51,10 @@ void TestGate::before_call(const Call& call) {
       ((call[1] & FUTEX_CMD_MASK) != FUTEX_WAIT_BITSET || call[3] == 0 || !has_plugin_))
     return;
   activity_.has_timers |= std::ranges::count(kCallsOfTimers, name) > 0;
-  activity_.has_sockets |= std::ranges::count(kCallsOfSockets, name) > 0;
+  // A Unix socket counts only once it is used: the C library makes one to try the cache nscd
+  // whenever it looks up a user.
+  activity_.has_sockets |=
+      std::ranges::count(kCallsOfSockets, name) > 0 || (name == "socket" && call[0] != AF_UNIX);
 }
 
 std::optional<Location> TestGate::file_at(const Call& call, const std::string& path) {

@@ -105,6 +105,11 @@ class Suites(SuiteCase):
         done = self.exec("--seeds", "2", *self.runner(a="seq 30; false"), code=1)
         self.assertRegex(done.stdout, r"status 1\n +\| 21\n(.*\n){8} +\| 30\n")
 
+    def test_looking_up_a_user_is_no_use_of_a_socket(self):
+        command = self.runner(user="echo ~root; false", socket=": >/dev/tcp/127.0.0.1/9; false",
+                              timer="sleep 1; false")
+        self.assertEqual(self.sequential_tests(*command), ["S.user"])
+
     def test_seeds_go_first_to_a_test_with_a_timer(self):
         # The order also follows real time, so any four of the five with a timer may be held up.
         tests = {f"plain{n}": "echo -n p >>seen" for n in range(5)}
