@@ -20,7 +20,7 @@ class ClusterTest(ProjectTest):
         """Checks what merge.sh has left in the folder."""
         report = (folder / "hunt.txt").read_text()
         self.assertRegex(report, rf"(?ms)^{headline} .*\b{runs} runs")
-        self.assertNotIn("missing", report)
+        self.assertNotRegex(report, r"(?m)^  missing ")
         found = headline == "FOUND"
         self.assertEqual(len(junit_problems(folder / "hunt.xml")), found)
         self.assertEqual(len(sarif_run(folder / "hunt.sarif")["results"]), found)

@@ -411,6 +411,10 @@ class SameRepliesAsRedis(unittest.TestCase):
         self.same(1, "asking")
         self.assertEqual(self.same(1, "set", "user1000", "late")[1], b"OK")
         self.assertEqual(self.same(0, "get", "user1000")[1], b"early")
+        # Redis ignores claims to a slot that it imports. So a failover during the move can leave
+        # the slot without an owner at node 1, which then refuses every key.
+        for node in 0, 1:
+            self.same(node, "cluster", "setslot", 3443, "stable")
 
     def repeat_failover(self, side):
         """A manual failover is given up after 5 s, so an operator repeats it until it succeeds."""
