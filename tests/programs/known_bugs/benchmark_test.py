@@ -28,6 +28,7 @@ VERSIONS = {
     "3": "",
     "4": "exit 1",
     "5": 'if [ $0 = 3 ] && [ "$LOSES" ]; then check durable false; fi',
+    "6": "if [ $0 = 3 ]; then check ordered false; fi",
 }
 
 
@@ -71,7 +72,28 @@ class Benchmark(unittest.TestCase):
 
     def test_a_control_with_a_finding_fails(self):
         self.expect(1, "1 has the bug too", *self.toy(1, 1))
-        self.expect(1, "2 has other findings in 20 runs", *self.toy(1, 2))
+        self.expect(1, "2 has other findings in", *self.toy(1, 2))
+
+    def test_a_control_may_have_only_the_bugs_that_are_recorded_for_its_version(self):
+        def with_other_bug(fixed, also_in, finding):
+            words = self.toy(1, fixed, "['^durable']")
+            with (self.folder / "toy.toml").open("a") as project:
+                project.write(f"""
+                    [[bug]]
+                    name = "toy-order"
+                    report = "none"
+                    summary = "Writes are reordered"
+                    faulty = "2"
+                    also_in = ["{also_in}"]
+                    finding = ["{finding}"]""")
+            return *words, "toy-loss"
+
+        self.expect(0, " `toy-order` |", *with_other_bug(2, 2, "ordered"))
+        self.expect(1, "2 has other findings", *with_other_bug(2, 3, "ordered"))
+        self.expect(1, "2 has other findings", *with_other_bug(2, 2, "unique"))
+        self.expect(0, "the faults show `toy-order`", *with_other_bug(6, 6, "ordered"))
+        self.expect(1, "6 does not pass the finding's faults", *with_other_bug(6, 2, "ordered"))
+        self.expect(1, "1 has the bug too", *with_other_bug(1, 1, "durable"))
 
     def test_the_variables_of_a_project_reach_its_programs(self):
         self.toy(5, 3)

@@ -24,12 +24,16 @@ class Bug:
     fixed: str = ""
     finding: list[str] = field(default_factory=list)  # patterns that all occur in its report
     missed: str = ""  # instead of `finding`: the likely cause of the miss
+    also_in: list[str] = field(default_factory=list)  # fixed versions of other bugs that have it
+    is_selected: bool = field(default=True, init=False)
 
     def __post_init__(self) -> None:
         if bool(self.finding) == bool(self.missed) or isinstance(self.finding, str):
             raise ValueError(f"{self.name} needs either a list `finding`, or `missed`")
-        if self.finding and not self.fixed:
+        if self.finding and not self.fixed and not self.also_in:
             raise ValueError(f"{self.name} needs a `fixed` version")
+        if isinstance(self.also_in, str) or self.fixed in self.also_in:
+            raise ValueError(f"`also_in` of {self.name} must be a list without its `fixed` version")
         for pattern in self.finding:
             re.compile(pattern)
 
@@ -50,6 +54,14 @@ class Project:
     environment: dict[str, str] = field(default_factory=dict)  # for a Compose file's variables
     install: dict[str, Any] = field(default_factory=dict)
     versions: dict[str, dict[str, Any]] = field(default_factory=dict)  # instead of `install`
+
+    def selected_bugs(self) -> list[Bug]:
+        return [bug for bug in self.bugs if bug.is_selected]
+
+    def recorded_bug_in(self, version: str, report: str) -> Bug | None:
+        """The bug that a fixed version is recorded to have, and that its report shows."""
+        return next((bug for bug in self.bugs if version in bug.also_in and bug.shows_in(report)),
+                    None)
 
 
 def read_projects(folder: Path) -> list[Project]:
@@ -75,6 +87,6 @@ def select(projects: list[Project], names: list[str]) -> list[Project]:
         if name not in known:
             raise BenchmarkError(f"there is no project or bug '{name}': see --list")
     for project in projects:
-        if names and project.name not in names:
-            project.bugs = [bug for bug in project.bugs if bug.name in names]
-    return [one for one in projects if one.bugs or one.name in names or not names]
+        for bug in project.bugs:
+            bug.is_selected = not names or project.name in names or bug.name in names
+    return [one for one in projects if one.selected_bugs() or one.name in names or not names]

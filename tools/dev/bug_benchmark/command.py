@@ -1,7 +1,8 @@
 """Hunts public bugs with general scenarios, and prints a row for each.
 
-The exit status is 0 if each bug is found and its fixed version passes, 1 if not, and 4 if the
-benchmark cannot run. With --newest it is 1 if there is a finding.
+The exit status is 0 if each bug is found and its fixed version passes, apart from the other bugs
+that are recorded for that version. It is 1 if not, and 4 if the benchmark cannot run. With --newest
+it is 1 if there is a finding.
 """
 
 from __future__ import annotations
@@ -11,6 +12,8 @@ import os
 import shlex
 import sys
 from collections import Counter
+from collections.abc import Iterable
+from functools import partial
 from pathlib import Path
 
 from .catalogue import ROOT, BenchmarkError, Bug, Project, read_projects, select
@@ -30,9 +33,12 @@ def print_head(*titles: str) -> None:
     print("|---" * len(titles) + "|", flush=True)
 
 
+def counted(names: Iterable[str]) -> str:
+    return ", ".join(f"{count} `{name}`" for name, count in Counter(names).most_common())
+
+
 def checks_of(findings: list[Finding]) -> str:
-    counts = Counter(finding.check for finding in findings)
-    return ", ".join(f"{count} `{check}`" for check, count in counts.most_common())
+    return counted(finding.check for finding in findings)
 
 
 def find(hunt: Hunt, bugs: list[Bug], seconds: float) -> dict[str, Finding]:
@@ -53,31 +59,37 @@ def find(hunt: Hunt, bugs: list[Bug], seconds: float) -> dict[str, Finding]:
 def judge_control(control: Hunt, fresh: list[Finding], bug: Bug, finding: Finding) -> str:
     """`fresh` has the findings of the control's own runs."""
     assert finding.reproducer
+    recorded_bug_in = partial(control.project.recorded_bug_in, control.version)
     replay = control.replay(finding.reproducer)
-    (control.folder / f"{bug.name}.txt").write_text(replay.stdout)
+    if replay:
+        (control.folder / f"{bug.name}.txt").write_text(replay)
     if any(bug.shows_in(other.report) for other in fresh):
         return "has the bug too"
-    if not replay.stdout.startswith("PASS"):
+    instead = recorded_bug_in(replay) if replay and not bug.shows_in(replay) else None
+    if replay and not instead:
         return "does not pass the finding's faults"
-    if fresh:
-        return f"has other findings in {control.runs} runs: {checks_of(fresh)}"
-    judged = control.runs - control.inconclusive
-    if judged < max(finding.runs, MIN_CONTROL_RUNS):
-        return f"is inconclusive in {control.inconclusive} of {control.runs} runs"
-    return f"{PASSES} the faults and {judged} runs"
+    if unknown := [other for other in fresh if not recorded_bug_in(other.report)]:
+        return f"has other findings in {control.runs} runs: {checks_of(unknown)}"
+    passed = control.runs - control.inconclusive - len(fresh)
+    if passed < max(finding.runs, MIN_CONTROL_RUNS):
+        return f"reaches a pass in only {passed} of {control.runs} runs"
+    verdict = (f"{PASSES} {passed} runs; the faults show `{instead.name}`" if instead
+               else f"{PASSES} the faults and {passed} runs")
+    recorded = counted(cause.name for other in fresh if (cause := recorded_bug_in(other.report)))
+    return f"{verdict}; other runs show {recorded}" if recorded else verdict
 
 
 def run_control(control: Hunt, runs: int, seconds: float) -> list[Finding]:
-    """Reaches both numbers. Makes up for inconclusive runs, with at most as many runs again."""
+    """Reaches both numbers. Makes up for runs without a pass, with at most as many runs again."""
     findings = list(control.findings(seconds=seconds))
-    while control.runs < (needed := runs + min(control.inconclusive, runs)):
+    while control.runs < (needed := runs + min(control.inconclusive + len(findings), runs)):
         findings += control.findings(runs=needed)
     return findings
 
 
 def measure(project: Project, seconds: float, first_seed: int, control_seconds: float) -> bool:
     """Bugs of one version share a hunt. Returns True if all are found, and their controls pass."""
-    bugs = [bug for bug in project.bugs if bug.finding]
+    bugs = [bug for bug in project.selected_bugs() if bug.finding and bug.fixed]
     found: dict[str, Finding] = {}
     for version in dict.fromkeys(bug.faulty for bug in bugs):
         hunt, wanted = Hunt(project, version, first_seed), [b for b in bugs if b.faulty == version]
@@ -96,7 +108,7 @@ def measure(project: Project, seconds: float, first_seed: int, control_seconds: 
             passed += verdict.startswith(PASSES)
             print_row(bug.name, bug.faulty, f"{finding.seconds:.0f}", finding.runs,
                       f"`{finding.check}`", f"{version} {verdict}")
-    for bug in project.bugs:
+    for bug in project.selected_bugs():
         if bug.missed:
             print_row(bug.name, bug.faulty, f"not hunted; a known miss: {bug.missed}", "", "", "")
     return passed == len(bugs)
@@ -143,7 +155,7 @@ def main(arguments: argparse.Namespace) -> bool:
     if arguments.list:
         print_head("project", "bug", "report", "what", "faulty", "fixed", "missed")
         for project in projects:
-            for bug in project.bugs:
+            for bug in project.selected_bugs():
                 print_row(project.name, bug.name, bug.report, bug.summary, bug.faulty, bug.fixed,
                           bug.missed)
             if not project.bugs:

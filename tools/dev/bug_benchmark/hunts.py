@@ -42,7 +42,7 @@ class Hunt:
     """Runs one worker, and goes on with the next seed after each finding."""
 
     def __init__(self, project: Project, version: str, first_seed: int) -> None:
-        self.project, self.first_seed = project, first_seed
+        self.project, self.version, self.first_seed = project, version, first_seed
         self.title = f"{project.name} {version}"
         self.environment = os.environ | install(project, version)
         self.folder = CACHE / "findings" / f"{project.name}-{version}-{first_seed}"
@@ -72,8 +72,13 @@ class Hunt:
             if failures:
                 yield self._describe(failures[0], folder)
 
-    def replay(self, reproducer: Path) -> subprocess.CompletedProcess[str]:
-        return self._seedbed("replay", str(reproducer))
+    def replay(self, reproducer: Path) -> str | None:
+        """The report of another version's finding on this version, or None if it passes."""
+        text = self._seedbed("replay", str(reproducer)).stdout
+        if text.startswith("PASS"):
+            return None
+        result = json.loads(self._seedbed("replay", str(reproducer), "--json").stdout or "{}")
+        return f"{result.get('check')}: {result.get('reason')}\n{text}"
 
     def _hunt_until_finding(self, folder: Path, runs: int, seconds: float) -> dict[str, Any]:
         seeds = f"{self.first_seed + self.runs}..{self.first_seed + runs - 1}"
@@ -100,7 +105,9 @@ class Hunt:
         check, message = failure["check"] or failure["verdict"], failure["message"]
         named = failure["reproducer"] or next(folder.glob("*.repro"), None)
         reproducer = Path(named) if named and failure["check"] else None
-        report = f"{check}: {message}\n" + (self.replay(reproducer).stdout if reproducer else "")
+        report = f"{check}: {message}\n"
+        if reproducer:
+            report += self._seedbed("replay", str(reproducer)).stdout
         (folder / "report.txt").write_text(report)
         print(f"{self.title}: {check}; see {folder / 'report.txt'}", file=sys.stderr)
         return Finding(check, message, reproducer, report, self.runs, self.seconds)
