@@ -172,7 +172,7 @@ class Case(unittest.TestCase):
 
 
 def main():
-    result = unittest.main(exit=False, verbosity=2).result
+    result = unittest.main(exit=False).result
     if not result.wasSuccessful():
         sys.exit(1)
     sys.exit(SKIPPED if len(result.skipped) == result.testsRun else 0)

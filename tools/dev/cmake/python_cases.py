@@ -27,7 +27,8 @@ def main(script: str, part: str, *all_parts: str) -> None:
             sys.exit(f"CMakeLists.txt registers {min(empty)}, which has no case")
         return [case for case in cases if part_of(case) == part]
 
-    sys.argv, sys.path[0] = [script, suite], str(Path(script).parent)
+    # Only with --verbose does unittest print why it skips a case.
+    sys.argv, sys.path[0] = [script, "--verbose", suite], str(Path(script).parent)
     vars(unittest.defaultTestLoader)["getTestCaseNames"] = cases_of_part  # unittest.main() asks it
     runpy.run_path(script, run_name="__main__")
     sys.exit(f"{script} ran no test: it must end with unittest.main()")
