@@ -413,6 +413,8 @@ class SameRepliesAsRedis(unittest.TestCase):
         self.assertEqual(self.same(0, "get", "user1000")[1], b"early")
         # Redis ignores claims to a slot that it imports. So a failover during the move can leave
         # the slot without an owner at node 1, which then refuses every key.
+        self.same(1, "asking")
+        self.same(1, "del", "user1000")
         for node in 0, 1:
             self.same(node, "cluster", "setslot", 3443, "stable")
 
