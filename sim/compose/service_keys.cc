@@ -32,7 +32,7 @@ constexpr std::string_view kNamespaceKeys = "ipc pid";
 
 // What the top-level x-seedbed has beside the fields of a scenario.
 constexpr std::string_view kProjectKeys =
-    "clients checkers hosts images never_logged no_rows secrets tests";
+    "clients checkers hosts http images never_logged no_rows secrets tests";
 constexpr std::string_view kOwnKey = "x-seedbed";
 
 bool is_among(std::string_view key, std::string_view keys) {

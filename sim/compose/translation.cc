@@ -12,6 +12,7 @@
 #include "sim/compose/service_keys.h"
 #include "sim/compose/service_role.h"
 #include "sim/compose/yaml_reader.h"
+#include "sim/programs/plan/http_kit.h"
 #include "sim/run/defaults.h"
 
 namespace seedbed::compose_file {
@@ -196,9 +197,8 @@ bool is_stated(const Tree& own, Settings settings, const char* group, const char
   });
 }
 
-void add_time_scales(Tree& scenario, Tree& own, Settings settings, int64_t start_periods_ms) {
+void add_time_scales(Tree& scenario, Tree& own, Settings settings) {
   const run::Limits& usual = default_scenario().limits();
-  constexpr int64_t kDayMs = 86'400'000;
   const auto states_any = [&](const char* group, std::initializer_list<const char*> fields) {
     return std::ranges::any_of(
         fields, [&](const char* field) { return is_stated(own, settings, group, field); });
@@ -209,8 +209,14 @@ void add_time_scales(Tree& scenario, Tree& own, Settings settings, int64_t start
   // The longer runs keep a bound only if this field is absent, which beside a bound means 0 too.
   if (states_bound && own["limits"]["look_again_ms"].text() == "0")
     own.entry("limits").erase_if([](const Tree& field) { return field.key == "look_again_ms"; });
-  if (start_periods_ms > 0)
-    limits.set("setup_ms", std::to_string(std::min(usual.setup_ms() + start_periods_ms, kDayMs)));
+}
+
+void lengthen_setup(Tree& scenario, const Tree& own, int64_t start_periods_ms) {
+  constexpr int64_t kDayMs = 86'400'000;
+  const bool has_http = !own["options"]["kit"]["http"].is_null();
+  const int usual_ms = has_http ? programs::kHttpSetupMs : default_scenario().limits().setup_ms();
+  const int64_t setup_ms = std::min(usual_ms + start_periods_ms, kDayMs);
+  scenario.entry("limits").set("setup_ms", std::to_string(setup_ms));
 }
 
 void add_all_defaults(Tree& scenario, const Tree& own, const Project& project) {
@@ -265,8 +271,9 @@ Tree translate(const Project& project, const std::filesystem::path& folder, Warn
   // The kit for servers has defaults of its own.
   if (own["options"]["kit"].is_null()) {
     add_all_defaults(scenario, own, project);
-    add_time_scales(scenario, own, settings, start_periods_ms);
+    add_time_scales(scenario, own, settings);
   }
+  if (start_periods_ms > 0) lengthen_setup(scenario, own, start_periods_ms);
   // Without any set-up, the faults would not wait for the services that depend on others.
   if (own["setup"].is_null()) scenario.entry("setup").append({"true", scenario.place});
   merge(scenario, std::move(own));

@@ -77,8 +77,10 @@ void complete_http_kit(servers::wire::Kit& kit, run::Scenario& data) {
   if (!workload.has_operations()) workload.set_operations(120);
   if (!workload.has_keys()) workload.set_keys(2);
   run::Limits& limits = *data.mutable_limits();
-  if (!limits.has_setup_ms()) limits.set_setup_ms(600'000);  // the trial waits for stale reads
-  if (!limits.has_look_again_ms() && !limits.has_progress_ms() && !limits.has_finish_ms())
+  if (!limits.has_setup_ms()) limits.set_setup_ms(kHttpSetupMs);
+  const bool states_bound =
+      limits.has_progress_ms() || limits.has_finish_ms() || limits.has_settle_ms();
+  if (!limits.has_look_again_ms() && !states_bound)
     limits.set_look_again_ms(default_scenario().limits().look_again_ms());
 }
 

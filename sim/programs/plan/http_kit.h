@@ -7,6 +7,10 @@
 
 namespace seedbed::programs {
 
+// The default of limits.setup_ms. It is long, because the trial of a declaration waits until stale
+// reads have caught up.
+inline constexpr int kHttpSetupMs = 600'000;
+
 // Checks `kit.http`, and fills in the kit's role and those defaults of `data` that differ from the
 // kit's. Throws ConfigError, without a place.
 void complete_http_kit(servers::wire::Kit& kit, run::Scenario& data);

@@ -176,6 +176,7 @@ class ComposeFiles(Case):
             ("  x-seedbed: {command: 'true'}", "this is no service"),
             ("    x-seedbed: {faults: {end_ms: 900}}", "belongs in the top-level"),
             ("    x-seedbed: {clients: {user: 'true'}}", "belongs in the top-level"),
+            ("    x-seedbed: {http: {model: set}}", "belongs in the top-level"),
             ("    healthcheck: {x-seedbed: {ready: 'true'}}", "only at the top level"),
             ("volumes: {data: {x-seedbed: {images: true}}}", "only at the top level"),
         ):

@@ -138,6 +138,21 @@ class Features(Service):
         controls = self.hunt(PASS, "--seeds", "3")["controls"]
         self.assertEqual([one["outcome"] for one in controls], ["passed", "noticed", "noticed"])
 
+    def test_a_start_period_lengthens_the_setup(self):
+        self.declare()
+        project = json.loads((self.folder / "compose.yaml").read_text())
+        project["services"]["Notes"]["healthcheck"] = {"test": "sleep 700", "timeout": "15m",
+                                                       "start_period": "15m"}
+        self.write("compose.yaml", json.dumps(project))
+        self.assert_passes()
+
+    def test_a_stated_time_to_settle_turns_looking_again_off(self):
+        for limits, looks_again in ({}, True), ({"settle_ms": 100}, False):
+            self.declare(more={"limits": limits})
+            self.seedbed(PASS, "run", "compose.yaml", "--seed", "1", "--record", "run.repro")
+            self.assertEqual("look_again_ms" in (self.folder / "run.repro").read_text(),
+                             looks_again)
+
     def test_clients_log_in_again_after_a_restart_with_a_private_password(self):
         self.variables["WORDS"] = "a b'c"
         self.declare("login", login='POST /login {"password": "${WORDS}"} -> t=$.token',
