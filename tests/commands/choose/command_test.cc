@@ -121,6 +121,18 @@ TEST_F(Choose, ALatencyBoundIsHeldAgainstTheRuns) {
   EXPECT_TRUE(has(other.out, "No system of this approach meets")) << other.out;
 }
 
+TEST_F(Choose, ASystemWhoseTimeoutsDoNotFitTheNetworkIsNotRecommended) {
+  const Ran ran = ask("--caching --allow-lost-writes --set network.latency_mean_us=50000 --json");
+  EXPECT_EQ(ran.json()["parts"][0]["met_by"], nlohmann::json::array({"redis_cluster"}));
+  EXPECT_TRUE(has(ran.out, "broken assumptions")) << ran.out;
+}
+
+TEST_F(Choose, InconclusiveRunsMeetNoRequirement) {
+  const Ran ran = ask("--transactions --set limits.events=100");
+  EXPECT_EQ(ran.code, 1);
+  EXPECT_TRUE(has(ran.out, "raft fails on inconclusive runs")) << ran.out;
+}
+
 TEST_F(Choose, BadInputIsNamed) {
   EXPECT_TRUE(is_one_error(ask("--max-latency 20").err, "as in 20ms"));
   EXPECT_TRUE(is_one_error(ask("--max-latency 0ms").err, "positive"));

@@ -63,9 +63,17 @@ Measures run_experiment(const Experiment& experiment, SeedRange seeds, const Con
   return measures;
 }
 
-bool has_failed_runs(const Measures& measures) {
-  return measures.first_seeds.contains(Verdict::kViolation) ||
-         measures.first_seeds.contains(Verdict::kLiveness);
+// Only a pass or a documented weakness shows that a system has worked.
+void add_misses_of_verdicts(const Measures& without_faults, const Measures& with_faults,
+                            std::vector<std::string>& misses) {
+  const auto occurred = [&](Verdict verdict) {
+    return without_faults.first_seeds.contains(verdict) ||
+           with_faults.first_seeds.contains(verdict);
+  };
+  if (occurred(Verdict::kViolation) || occurred(Verdict::kLiveness))
+    misses.emplace_back("failed runs");
+  if (occurred(Verdict::kAssumptionBroken)) misses.emplace_back("broken assumptions");
+  if (occurred(Verdict::kInconclusive)) misses.emplace_back("inconclusive runs");
 }
 
 std::vector<std::string> misses_of(const SystemEvidence& evidence, const Requirements& needs) {
@@ -124,9 +132,7 @@ Comparison compare_systems(bool is_transactional, const Requirements& requiremen
     if (is_transactional && !evidence.broken_checks.empty()) {
       evidence.misses.emplace_back("broken checks");
     }
-    if (has_failed_runs(without_faults) || has_failed_runs(with_faults)) {
-      evidence.misses.emplace_back("failed runs");
-    }
+    add_misses_of_verdicts(without_faults, with_faults, evidence.misses);
     comparison.systems.push_back(std::move(evidence));
   }
   return comparison;
