@@ -20,10 +20,11 @@ packages_ci=(clang libclang-rt-dev clang-tidy clang-format-14 checkstyle shellch
   g++-aarch64-linux-gnu libbenchmark-dev libraft-dev chromium python3-psycopg2 libicu72 libxml2
   tzdata junit5)
 packages_full=(file dpkg-dev iproute2 e2fsprogs xfsprogs etcd-client python3-etcd3 rsync
-  libmunge2 libhwloc15 libnuma1 liblz4-1)
+  libmunge2 libhwloc15 libnuma1 liblz4-1 libaio1 liburing2 libedit2 libncurses6 tshark)
 # Installing these would start a service, so the tests get their programs by unpack_servers().
 servers_ci=(postgresql-15)
-servers_full=(etcd-server parallel munge slurmctld slurmd slurm-client slurm-wlm-basic-plugins)
+servers_full=(etcd-server parallel munge slurmctld slurmd slurm-client slurm-wlm-basic-plugins
+  mariadb-server mariadb-server-core mariadb-client mariadb-client-core)
 
 exit_internal=3  # the build is broken
 exit_usage=4     # something that only the user can change
