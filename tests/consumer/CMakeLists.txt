@@ -25,6 +25,7 @@ consumer_test(IncludesHeadersByTheirEarlierPaths LABELS slow
     ${PROJECT_SOURCE_DIR}/tests/released/headers-bda2e7a5.txt
     ${PROJECT_SOURCE_DIR}/tests/released/headers-9763bd3c.txt
     ${PROJECT_SOURCE_DIR}/tests/released/headers-1b806b82.txt
+    ${PROJECT_SOURCE_DIR}/tests/released/headers-097c50d8.txt
   PROPERTIES FIXTURES_REQUIRED installed_package)
 consumer_test(FindsThatPublicStructsOnlyGrowAtTheirEnd LABELS slow
   COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/members.py ${prefix}

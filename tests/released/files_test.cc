@@ -27,6 +27,7 @@ const fs::path kFiles3b3874d2 = kHere / "files-3b3874d2";
 const fs::path kFilesBda2e7a5 = kHere / "files-bda2e7a5";
 const fs::path kFiles9763bd3c = kHere / "files-9763bd3c";
 const fs::path kFiles1b806b82 = kHere / "files-1b806b82";
+const fs::path kFiles097c50d8 = kHere / "files-097c50d8";
 constexpr std::string_view kReadme = "README.txt";
 
 // The folders of files, one for each release that left some.
@@ -215,7 +216,7 @@ TEST(FilesOf9763bd3c, AreJudgedAsTheirReadmeSays) {
 
 void expect_all_rows_among(const std::vector<std::pair<std::string, Documented>>& commands,
                            const fs::path& files) {
-  const Regex row(R"(\n\| `(\w+)` \| `(.*?)` \|.*\| (\d) \|)");
+  const Regex row(R"(\n\| `(\w+)` \| `(.*?)`.*\| (\d) \|)");
   const std::string readme = read(files / "README.md");
   std::vector<std::string> documented;
   for (const RegexMatch& match : row.search_all(readme)) {
@@ -266,15 +267,74 @@ TEST(FilesOf1b806b82, AreJudgedAsTheirReadmeSays) {
   }
 }
 
-TEST(FilesOf1b806b82, AReplayStillHasEveryFieldOfItsJson) {
-  const fs::path files = kFiles1b806b82 / "exec";
-  const Told told = tell(files, "cc -g -pthread -o counter counter.c && "
-                                "seedbed replay counter.repro --json 2>/dev/null");
-  const auto now = nlohmann::json::parse(told.output);
-  const auto then = nlohmann::json::parse(read(files / "replay.json")).flatten();
+// `stored` is the JSON that the release printed for `command`.
+void expect_every_field(const fs::path& files, const std::string& command, const char* stored) {
+  const auto now = nlohmann::json::parse(tell(files, command + " 2>/dev/null").output);
+  const auto then = nlohmann::json::parse(read(files / stored)).flatten();
   for (const auto& field : then.items()) {
     EXPECT_TRUE(now.contains(nlohmann::json::json_pointer(field.key()))) << field.key();
   }
+}
+
+constexpr const char* kReplayOfCounter =
+    "cc -g -pthread -o counter counter.c && seedbed replay counter.repro --json";
+
+TEST(FilesOf1b806b82, AReplayStillHasEveryFieldOfItsJson) {
+  expect_every_field(kFiles1b806b82 / "exec", kReplayOfCounter, "replay.json");
+}
+
+// The rows of the README by their folder.
+std::vector<std::pair<std::string, Documented>> commands_of_097c50d8() {
+  return {
+      {"exec", {"cc -g -pthread -o counter counter.c", 0, {""}}},
+      {"exec", {"seedbed exec --replay counter.repro", 1, {"", "counter 1"}}},
+      {"exec", {"seedbed regress .", 1, {"", "counter.repro  is back"}}},
+      {"bundle", {"seedbed replay coin.bundle", 1, {"", "VIOLATION", "the same run"}}},
+      {"http", {"seedbed replay notes.repro", 1, {"", "VIOLATION", "\n  Linearizable: "}}},
+      {"http", {"seedbed regress .", 1, {"", "notes.repro  is back"}}},
+      {"http", {"seedbed check notes.seedtrace", 1, {"VIOLATION", "Linearizable"}}},
+      {"http", {"seedbed merge hunt.sqlite", 1, {"", "FOUND", " 1 run"}}},
+      {"containers", {"seedbed replay job.repro", 1, {"", "VIOLATION", "\n  ProgramRuns: "}}},
+      {"containers", {"seedbed regress .", 1, {"", "job.repro  is back"}}},
+      {"suite_node", {"seedbed replay found/heads.repro", 1, {"", "VIOLATION", "Succeeds"}}},
+      {"suite_pytest", {"seedbed replay found/heads.repro", 1, {"", "VIOLATION", "Succeeds"}}},
+      {"suite_go", {"seedbed regress found", 1, {"", "heads.repro  is back"}}},
+      {"play", {"seedbed replay timers.repro", 0, {"PASS"}}},
+      {"play", {"seedbed replay cut.repro", 0, {"PASS"}}},
+      {"play", {"seedbed replay puzzle.repro", 1, {"VIOLATION"}}},
+      {"builtin", {"seedbed replay vote.repro", 1, {"VIOLATION", "\n  VoteDurable: "}}},
+      {"builtin", {"seedbed check regions.seedtrace", 0, {"PASS"}}},
+      {"builtin", {"seedbed merge hunt.sqlite", 1, {"", "FOUND", "VoteDurable"}}},
+      {"history", {"seedbed check stale.seedbed", 1, {"VIOLATION"}}},
+      {"history", {"seedbed check --verify stale.cert", 0, {"PASS"}}}};
+}
+
+TEST(FilesOf097c50d8, AreJudgedAsTheirReadmeSays) {
+  expect_all_rows_among(commands_of_097c50d8(), kFiles097c50d8);
+  for (auto [folder, then] : commands_of_097c50d8()) {
+    if (folder.starts_with("suite_")) continue;
+    if (folder == "exec") then.command = "cc -g -pthread -o counter counter.c && " + then.command;
+    expect_as_documented(then, kFiles097c50d8 / folder);
+  }
+}
+
+TEST(SuitesOf097c50d8, AreJudgedAsTheirReadmeSays) {
+  // pytest may belong to another Python than the one that the reproducer runs.
+  const std::string find_pytest =
+      "export PYTHONPATH=$(python3 -c 'import pytest; print(pytest.__path__[0])')/..";
+  const std::string runners = "node --version && go version && python3 -c 'import pytest'";
+  if (tell(kFiles097c50d8 / "play", runners).status != 0) GTEST_SKIP() << "needs " << runners;
+  for (auto [folder, then] : commands_of_097c50d8()) {
+    if (folder == "suite_pytest") then.command = find_pytest + "; " + then.command;
+    if (folder.starts_with("suite_")) expect_as_documented(then, kFiles097c50d8 / folder);
+  }
+  expect_every_field(kFiles097c50d8 / "suite_node",
+                     "seedbed exec --suite --seeds 3 --workers 1 --record new --json -- node --test",
+                     "suite.json");
+}
+
+TEST(FilesOf097c50d8, AReplayStillHasEveryFieldOfItsJson) {
+  expect_every_field(kFiles097c50d8 / "exec", kReplayOfCounter, "replay.json");
 }
 
 TEST(Told, IsReadWithItsExitStatus) {
