@@ -182,8 +182,7 @@ std::vector<ProbeSpec> probes_of_services() {
       {programs::kFailedFaultCommandProbe,
        "These commands of faults failed, and may have had no effect:", true},
       {kNoFileMatchedProbe, "These faults did not fire, for lack of a file:", true},
-      {programs::kHostProgramProbe,
-       "Programs of this host, whose versions may differ, stood in for images:", true},
+      {programs::kHostProgramProbe, "Programs of this host stood in for images:", true},
       {programs::kNotSimulatedProbe, "Unlike in a container, this was not simulated:", true},
       {kUnsimulatedUseProbe,
        "Nodes share no bind mounts and have no socket of the host, so a failure is inconclusive "
@@ -195,7 +194,7 @@ std::vector<ProbeSpec> probes_of_services() {
        true},
       {kInvalidCertificateProbe, "Programs may have refused a certificate:", true},
       {programs::kLateLookProbe,
-       "After the faults, these were not yet as they should be, so Seedbed looked again:", true},
+       "Seedbed looked again after the faults, since these failed at first:", true},
       {programs::kOnlyHealthProbe,
        "No client ran, so a pass shows only that the servers became healthy again. It says "
        "nothing about their answers or their data.",

@@ -78,7 +78,7 @@ std::string in_words(const ParticipantRecord& record) {
                        decided->by_operator ? " by an operator's word" : "");
   }
   const auto& prepared = std::get<Prepared>(record);
-  std::string text = "can say YES to " + to_string(prepared.age.id);
+  std::string text = "prepared " + to_string(prepared.age.id);
   for (const Write& write : prepared.writes) {
     text += fmt::format(" {}={}", write.key, write.after ? stored_text(*write.after) : "nothing");
   }

@@ -153,9 +153,12 @@ void Observed::answered(const TraceEvent& event, Json reply) {
 }
 
 void Observed::received(const TraceEvent& event) {
-  if (const auto request = by_message_.extract(event.id)) {
-    request.mapped()->arrived = fact(event, "is asked " + body_text(request.mapped()->request));
-    arrived_.push_back(request.mapped());
+  if (const auto request = by_message_.find(event.id); request != by_message_.end()) {
+    Call& call = *request->second;
+    const Fact arrival = fact(event, "is asked " + body_text(call.request));
+    if (call.arrived.event != kNoEvent) return call.copies.push_back(arrival);
+    call.arrived = arrival;
+    arrived_.push_back(&call);
   } else if (const auto carried = carried_.extract(event.id)) {
     Horizon& horizon = horizons_[number(event.node)];
     for (size_t i = 0; i < horizon.size(); ++i)

@@ -37,6 +37,7 @@ struct Call {
   bool heard = false;              // the client got the reply in time
   const Call* previous = nullptr;  // the previous call of the same operation
   Horizon horizon;                 // the server's vector clock when it answered
+  std::vector<Fact> copies;        // the further arrivals of a message that the network duplicated
 
   bool ok() const { return !reply.is_null() && !is_error(reply); }
   bool may_have_happened() const { return !is_refusal(reply); }

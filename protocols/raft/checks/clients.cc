@@ -123,7 +123,8 @@ class AcknowledgedIsDurable final : public Checker {
     const std::optional<EntryId> executed = this->executed(*number);
     if (!executed) {
       violate(event,
-              fmt::format("operation #{} was acknowledged, and no server has executed it", *number),
+              fmt::format("{} was acknowledged, but no server has executed it",
+                          to_string(entry.operation)),
               {fact(event, fmt::format("is told that {} is done", to_string(entry.operation)))},
               {.actual = fmt::format("{} is acknowledged, and no entry that was applied has it",
                                      to_string(entry.operation)),

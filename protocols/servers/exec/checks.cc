@@ -47,7 +47,7 @@ class ExecCheck final : public Checker {
     if (!diagnosis.process_end.empty()) read_test_report(test_report_, diagnosis);
     conclude(is_tested ? CheckStatus::kViolation : CheckStatus::kInconclusive, message,
              refusals_.suspects(event.node, *breakdown), event.index,
-             {.diagnosis = std::move(diagnosis)});
+             {.actual = message, .diagnosis = std::move(diagnosis)});
   }
 
   void finish() override {

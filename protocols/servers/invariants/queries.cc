@@ -43,6 +43,26 @@ std::string name_of(const wire::Query& query) {
   return programs::clean_name(query.name().empty() ? "no rows: " + query.sql() : query.name());
 }
 
+std::vector<std::string> cells_of(std::string_view row) {
+  constexpr std::string_view kBar = " | ";
+  std::vector<std::string> cells;
+  for (size_t end = 0; (end = row.find(kBar)) != std::string_view::npos;) {
+    cells.emplace_back(row.substr(0, end));
+    row.remove_prefix(end + kBar.size());
+  }
+  cells.emplace_back(row);
+  return cells;
+}
+
+// "id = c5n4, count = 2". A row whose values contain a bar stays as it is.
+std::string with_column_names(const std::string& row, const wire::QueryAnswer& answer) {
+  const std::vector<std::string> names = cells_of(answer.columns());
+  std::vector<std::string> cells = cells_of(row);
+  if (row == kFurtherRows || answer.columns().empty() || cells.size() != names.size()) return row;
+  for (size_t i = 0; i < cells.size(); ++i) cells[i].insert(0, names[i] + " = ");
+  return join_with(cells, ", ");
+}
+
 Time healing_of(const programs::Machine& server) {
   return kStart + server.shared().phase->origin() + faults_end(*server.setup().scenario);
 }
@@ -161,12 +181,13 @@ class QueriesCheck final : public programs::RecordsCheck {
     ++result.evaluated;
     if (answer->row().empty() || result.status != CheckStatus::kPass) return;
     result.status = CheckStatus::kViolation;
-    result.message =
-        fmt::format("on {} the query returned ({}): {}", run().name_with_role(event.node),
-                    answer->columns(), join_with(answer->row(), "; "));
+    std::vector<std::string> rows;
+    for (const std::string& row : answer->row()) rows.push_back(with_column_names(row, *answer));
+    result.message = fmt::format("on {} the query returned {}", run().name_with_role(event.node),
+                                 join_with(rows, "; "));
     if (asked_again_.contains(answer->query())) result.message += looks_->mention_of_patience();
     result.event = event.index;
-    result.facts = {fact(event, "has the row " + answer->row(0))};
+    result.facts = {fact(event, "has the row " + rows.front())};
     result.contrast.expected = "no rows";
     result.contrast.diagnosis = {.role = run().role(event.node),
                                  .output = join_with(answer->row(), "\n")};

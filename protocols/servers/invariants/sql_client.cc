@@ -108,7 +108,7 @@ wire::QueryAnswer answer_of(const programs::Job& job) {
     has_end |= values_after("seedbed_end", line).has_value();
     if (const auto columns = values_after("seedbed_columns", line)) answer.set_columns(*columns);
     if (const auto row = values_after("seedbed_row", line))
-      answer.add_row(answer.row_size() < kShownRows ? *row : "and more");
+      answer.add_row(answer.row_size() < kShownRows ? *row : kFurtherRows);
   }
   if (!job.succeeded()) {
     programs::Job errors{.status = job.status, .last_lines = job.last_errors};

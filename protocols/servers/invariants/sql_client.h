@@ -10,6 +10,9 @@
 
 namespace seedbed::servers {
 
+// The last row of an answer that has more than are shown.
+inline constexpr const char* kFurtherRows = "and more";
+
 // The options to append to the command `client`. Empty if its program is no known client.
 std::string_view options_of_sql_client(const std::string& client);
 

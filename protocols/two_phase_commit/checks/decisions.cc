@@ -16,7 +16,7 @@ using Kind = Deed::Kind;
 
 std::string_view verb(Kind kind) {
   switch (kind) {
-    case Kind::kPrepared: return "can say YES to";
+    case Kind::kPrepared: return "is prepared to commit";
     case Kind::kCommitted: return "commits";
     case Kind::kAborted: return "aborts";
     case Kind::kDecision: return "decides to commit";
@@ -202,7 +202,7 @@ Fact fact_of(const Deed& deed) {
   return {.event = deed.event,
           .time = deed.time,
           .node = deed.node,
-          .text = fmt::format("{} {}{}, by its disk", verb(deed.kind), to_string(deed.id),
+          .text = fmt::format("{} {}{} (on disk)", verb(deed.kind), to_string(deed.id),
                               deed.by_operator ? " at an operator's order" : "")};
 }
 

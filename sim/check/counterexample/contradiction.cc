@@ -9,6 +9,7 @@
 #include <map>
 
 #include "sim/check/counterexample/leave_out.h"
+#include "sim/check/linear/legal_answers.h"
 #include "sim/check/text.h"
 #include "sim/history/balances.h"
 #include "sim/history/long_values.h"
@@ -413,6 +414,18 @@ std::string began_at(const History& history, const Entry& entry) {
 std::string returned_at(const History& history, const Entry& entry) {
   if (knows_times(history)) return seconds(entry.returned_at);
   return place_text(history, entry.returned, entry.returned_place);
+}
+
+void find_legal_answers(const History& history, const Model& model,
+                        const std::vector<const Entry*>& entries,
+                        const CounterexampleOptions& options, Counterexample* example) {
+  const auto suspect = std::ranges::find(entries, example->suspect, &Entry::id);
+  if (suspect == entries.end()) return;
+  LinearKey key(model, entries, &history);
+  LegalAnswers legal = legal_answers(key, suspect - entries.begin(), example->last,
+                                     {options.tried_answers, options.shown_answers});
+  example->legal = std::move(legal.texts);
+  example->more_legal = legal.has_more;
 }
 
 void describe_contradiction(const History& history, const Model& model, const CheckOutcome& outcome,

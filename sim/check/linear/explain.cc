@@ -12,6 +12,7 @@
 #include <optional>
 #include <utility>
 
+#include "sim/check/linear/due_answer.h"
 #include "sim/check/text.h"
 #include "sim/core/check.h"
 #include "sim/history/long_values.h"
@@ -21,6 +22,7 @@ namespace {
 
 constexpr size_t kMostFacts = 16;
 constexpr size_t kMostNamed = 3;
+constexpr const char* kAnyLegalAnswer = "an answer that agrees with the earlier operations";
 constexpr uint64_t kExplainSlice = 4096;
 constexpr uint64_t kStepsAfterMethod = 200'000;
 constexpr uint64_t kMostSteps = 1'000'000;  // counterexamples (counterexample.h) are made with more
@@ -64,13 +66,14 @@ class Explainer {
   }
 
   Explanation explain() {
-    std::string message = sentence();
+    DueAnswer due = due_answer(key_, suspect_);
+    std::string message = sentence(due);
     std::vector<const Entry*> shown;
     shown.reserve(shown_.size());
     for (const size_t i : shown_) shown.push_back(entries()[i]);
     message += hidden_difference(suspect(), shown);
     Contrast contrast{.actual = fmt::format("{} {}", asked(suspect()), told(suspect())),
-                      .expected = std::move(expected_)};
+                      .expected = due.expected.empty() ? kAnyLegalAnswer : std::move(due.expected)};
     return {std::move(message), facts(), std::move(contrast)};
   }
 
@@ -82,6 +85,9 @@ class Explainer {
                                      : to_string(*key_.history(), entry);
   }
   std::string told(const Entry& entry) const {
+    if (&model_ == &counter_model() && entry.ok() && entry.response.output &&
+        entry.operation.function == kRead)
+      return "returned " + *entry.response.output;  // a number, which needs no quotes
     return key_.history() == nullptr ? describe(entry.operation, entry.response)
                                      : describe(*key_.history(), entry);
   }
@@ -123,10 +129,23 @@ class Explainer {
     return moment(entry.returned_at, entry.returned_place);
   }
 
-  std::string sentence() {
+  void show_needed() {
+    relax();
+    for (size_t i = 0; i < entries().size(); ++i) {
+      if (needed(i)) shown_.push_back(i);
+    }
+  }
+
+  std::string sentence(const DueAnswer& due) {
     const Entry& entry = suspect();
     const std::string subject = fmt::format(
         "{} by {} {} at {}", asked(entry), client_name(entry.client), told(entry), returned(entry));
+    if (!due.objection.empty()) {
+      shown_.insert(shown_.end(), due.cited.begin(), due.cited.end());
+      // The cited writes of a counter are only the latest, which need not prove anything.
+      if (&model_ == &counter_model()) show_needed();
+      return subject + ", but " + due.objection;
+    }
     const std::optional<std::string> seen = observed(suspect_);
     if (seen && model_.deed != nullptr) {
       std::string reason = never_written(*seen);
@@ -168,7 +187,6 @@ class Explainer {
 
   std::string never_written(const std::string& seen) {
     if (seen == key_.initial() || !writers_of(seen).empty()) return "";
-    expected_ = "something that was written before";
     const std::string deed = model_.deed(seen, suspect().operation);
     for (size_t i = 0; i < entries().size(); ++i) {
       const Entry& entry = *entries()[i];
@@ -236,7 +254,6 @@ class Explainer {
       if (!precedes(*entries()[i], suspect()) || !shows_another(i, seen)) continue;
       if (!all_spent_before(*entries()[i], seen, writers, &proof)) continue;
       const std::string sentence = had(i);
-      expected_ = fmt::format("what {} has left there, or something later", asked(*entries()[i]));
       shown_.insert(shown_.end(), proof.begin(), proof.end());
       return fmt::format("{} and nothing {} after it", sentence,
                          model_.deed(seen, suspect().operation));
@@ -263,7 +280,6 @@ class Explainer {
       const Entry& entry = *entries()[i];
       if (i == suspect_ || entry.returned > suspect().returned || !replaces(i, seen)) continue;
       shown_.insert(shown_.end(), writers.begin(), writers.end());
-      expected_ = fmt::format("what {} has left there", asked(entry));
       return fmt::format("{}, replacing the same, and nothing {} again", had(i),
                          model_.deed(seen, suspect().operation));
     }
@@ -287,7 +303,6 @@ class Explainer {
       if (!entry.ok() || !precedes(entry, suspect()) || !model_.misses(seen, entry.operation)) {
         continue;
       }
-      expected_ = fmt::format("the same with {}", asked(entry));
       return had(i) + " and is missing from it";
     }
     return "";
@@ -295,7 +310,6 @@ class Explainer {
 
   std::string unexplained() {
     const std::string& key = suspect().operation.key;
-    expected_ = "an answer that some order of the operations gives";
     std::string text =
         fmt::format("no order of the operations{} allows that", key.empty() ? "" : " on " + key);
     std::string separator = ": ";
@@ -335,7 +349,6 @@ class Explainer {
   std::vector<Role> roles_;
   size_t suspect_ = 0;
   std::vector<size_t> shown_;  // among the facts
-  std::string expected_;
 };
 
 }  // namespace

@@ -11,6 +11,7 @@
 #include "sim/check/isolation/isolation.h"
 #include "sim/check/linear/linearizability.h"
 #include "sim/check/linear/sequential.h"
+#include "sim/check/services/due_outcomes.h"
 #include "sim/check/services/service_model.h"
 #include "sim/check/workloads/transaction_fact.h"
 #include "sim/history/formats/format.h"
@@ -18,8 +19,10 @@
 #include "sim/history/formats/service_words.h"
 #include "sim/programs/channels/late_looks.h"
 #include "sim/programs/checks/checks.h"
+#include "sim/programs/checks/counted_twice.h"
 #include "sim/programs/checks/history_parts.h"
 #include "sim/programs/checks/records_view.h"
+#include "sim/programs/checks/repeated_requests.h"
 #include "sim/programs/checks/set_items.h"
 #include "sim/programs/records/values.h"
 #include "sim/run/scenario.pb.h"
@@ -31,6 +34,7 @@ namespace {
 struct JepsenLine {
   const Fact* fact = nullptr;
   Json event;
+  const RecordedOperation* operation = nullptr;
 };
 
 // Each operation is a process of its own, because a program may have several open at once.
@@ -46,13 +50,13 @@ std::vector<JepsenLine> jepsen_lines(const std::vector<const RecordedOperation*>
                {"f", operation.function},
                {"value", value_from(operation.value)}};
     if (!operation.key.empty()) event["key"] = value_from(operation.key);
-    lines.push_back({&operation.invoked, event});
+    lines.push_back({&operation.invoked, event, &operation});
     if (!operation.ended) continue;
     event["type"] = to_string(operation.outcome);
     event["time"] = nanoseconds(operation.ended->time);
     if (operation.result)
       event[operation.outcome == Outcome::kOk ? "value" : "error"] = value_from(*operation.result);
-    lines.push_back({&*operation.ended, std::move(event)});
+    lines.push_back({&*operation.ended, std::move(event), &operation});
   }
   std::sort(lines.begin(), lines.end(),
             [](const JepsenLine& a, const JepsenLine& b) { return a.fact->event < b.fact->event; });
@@ -138,9 +142,11 @@ class ModelCheck final : public RecordsCheck {
                                                    : find_model(settings_.model());
     if (!knows_all(model, history)) return;
     if (settings_.consistency() == kSequential) return judge_sequential(history, *model);
-    const CheckOutcome outcome = check_linearizable(history, *model, {.orders = false});
+    CheckOutcome outcome = check_linearizable(history, *model, {.orders = false});
     evaluated(outcome.operations);
     if (outcome.status == CheckStatus::kViolation && names_item()) return;
+    if (outcome.status == CheckStatus::kViolation && model == &counter_model())
+      name_repeated_writes(history, outcome);
     if (outcome.status != CheckStatus::kPass)
       return report(outcome.status,
                     outcome.message + (is_eventual_value(part_) ? mention_of_looks() : ""),
@@ -154,6 +160,34 @@ class ModelCheck final : public RecordsCheck {
   }
 
  private:
+  uint64_t times_sent(const RecordedOperation& operation) const {
+    const auto requests = run().setup().views->get<RepeatedRequests>(run().setup());
+    return requests->times_sent(operation, run().operations);
+  }
+
+  // If repeated requests explain a sum that is too high, cites their writes instead of the latest.
+  void name_repeated_writes(const History& history, CheckOutcome& outcome) const {
+    std::vector<const Entry*> entries;
+    for (const Entry& entry : history.entries()) entries.push_back(&entry);
+    const auto read = std::ranges::find(entries, outcome.at, &Entry::returned);
+    if (read == entries.end()) return;
+    const std::optional<CounterSum> sum =
+        counter_sum(entries, **read, wide_number(settings_.initial()).value_or(0));
+    if (!sum) return;
+    const CountedTwice twice = find_counted_twice(
+        *sum, [&](const Entry& write) { return times_sent(*lines_[write.place - 1].operation); });
+    if (twice.writes.empty()) return;
+    outcome.message += ". " + twice.sentence;
+    std::erase_if(outcome.facts, [&](const Fact& fact) {
+      return fact.event != (*read)->invoked && fact.event != (*read)->returned;
+    });
+    for (const Entry* write : twice.writes) {
+      outcome.facts.push_back(
+          {write->invoked, write->invoked_at, write->client, fact_in_line(write->place).text});
+    }
+    std::ranges::sort(outcome.facts, {}, &Fact::event);
+  }
+
   // Concludes that a set is not linearizable, if one of its items shows that.
   bool names_item() {
     const std::optional<SetItems> items = items_of(run(), part_);
@@ -188,6 +222,8 @@ class ModelCheck final : public RecordsCheck {
 
   void report_item(ItemAnomaly anomaly) {
     if (anomaly.kind == ItemAnomaly::Kind::kLost) anomaly.message += mention_of_looks();
+    if (anomaly.doubled != nullptr && times_sent(*anomaly.doubled) > 1)
+      anomaly.message += fmt::format(". Its add was sent {} times", times_sent(*anomaly.doubled));
     const EventIndex noticed = anomaly.facts.back().event;
     conclude(CheckStatus::kViolation, std::move(anomaly.message), std::move(anomaly.facts), noticed,
              {.expected = std::move(anomaly.expected)});
@@ -272,7 +308,7 @@ class ModelCheck final : public RecordsCheck {
     conclude(
         outcome.status(),
         fmt::format("{}: {}{}", anomaly.name, anomaly.message, is_loss ? mention_of_looks() : ""),
-        std::move(facts), noticed);
+        std::move(facts), noticed, {.expected = std::string(due_instead_of(anomaly.name))});
   }
 
   void judge_sequential(const History& history, const Model& model) {
@@ -288,7 +324,9 @@ class ModelCheck final : public RecordsCheck {
         facts.push_back(
             entry_fact(entry, to_string(history, entry) + ' ' + describe(history, entry)));
     }
-    report(outcome.status, example.message, std::move(facts), {});
+    report(outcome.status, example.message, std::move(facts),
+           {.expected = "answers that fit one order of all operations, in which each client's own "
+                        "keep theirs"});
   }
 
   void judge_transactions(const History& history) {
@@ -312,7 +350,10 @@ class ModelCheck final : public RecordsCheck {
     }
     report(CheckStatus::kViolation,
            fmt::format("{} ({}): {}", anomaly.name, anomaly.gloss, anomaly.sentence),
-           std::move(facts), {.anomaly = anomaly.sentence});
+           std::move(facts),
+           {.expected =
+                fmt::format("no {}, which the level {} forbids", anomaly.gloss, to_string(level)),
+            .anomaly = anomaly.sentence});
   }
 
   // The facts have the event numbers of the history, and get those of the run.
@@ -340,7 +381,8 @@ class ModelCheck final : public RecordsCheck {
 // Has a result for each model of the scenario. result() is the most severe of them.
 class AllModelsCheck final : public RecordsCheck {
  public:
-  explicit AllModelsCheck(const Setup& setup) : RecordsCheck("History", setup) {
+  explicit AllModelsCheck(const Setup& setup)
+      : RecordsCheck("History", setup), requests_(setup.views->get<RepeatedRequests>(setup)) {
     setup.views->get<LateLooks>(setup)->awaits_items = [this](NodeId client) {
       const auto awaits = [&](const HistoryPart& part) { return awaits_items(part, client); };
       return std::ranges::any_of(split(), awaits);
@@ -349,6 +391,13 @@ class AllModelsCheck final : public RecordsCheck {
       return std::ranges::any_of(split(),
                                  [&](const HistoryPart& part) { return is_wrong_for_good(part); });
     };
+  }
+
+  EventKinds interests() const override { return RecordsView::interests().with(EventKind::kSend); }
+
+  void on_event(const TraceEvent& event) override {
+    RecordsCheck::on_event(event);
+    requests_->follow(event);
   }
 
   void finish() override {
@@ -414,6 +463,7 @@ class AllModelsCheck final : public RecordsCheck {
     });
   }
 
+  std::shared_ptr<RepeatedRequests> requests_;
   std::vector<CheckResult> results_;
   std::vector<std::pair<std::string, uint64_t>> goals_;
 };

@@ -104,20 +104,24 @@ class ProgramRuns final : public RecordsCheck {
     const Fact end = fact(event, "cannot continue");
     std::vector<Fact> facts = facts_of_threads(event, threads_);
     facts.push_back(end);
-    std::string message =
-        run().name_with_role(event.node) + predicate_of(breakdown, dialect_) + advice;
+    std::string subject = run().name_with_role(event.node);
     Diagnosis diagnosis = diagnose(event.node, breakdown);
     if (!refused.empty()) {
-      message = fmt::format("Seedbed does not support {}, which {} tried. Then {}",
-                            list_refusals(refused), run().name(event.node), message);
+      subject = fmt::format("Seedbed does not support {}, which {} tried. Then {}",
+                            list_refusals(refused), run().name(event.node), subject);
       facts.insert(facts.begin(), refused.front())->text.insert(0, "is refused ");
       is_finding = fault_has_fired_;
       if (!is_finding && !is_machine_dependent(diagnosis.cause))
         diagnosis.cause = Cause::kRefusedCall;
     }
-    conclude(is_finding ? CheckStatus::kViolation : CheckStatus::kInconclusive, message, facts,
-             event.index,
-             {.expected = breakdown.due, .decided = end, .diagnosis = std::move(diagnosis)});
+    Breakdown without_output = breakdown;
+    without_output.output.clear();
+    conclude(is_finding ? CheckStatus::kViolation : CheckStatus::kInconclusive,
+             subject + predicate_of(breakdown, dialect_) + advice, facts, event.index,
+             {.actual = subject + predicate_of(without_output, dialect_) + advice,
+              .expected = breakdown.due,
+              .decided = end,
+              .diagnosis = std::move(diagnosis)});
   }
 
   Dialect dialect_;

@@ -9,6 +9,7 @@
 #include "sim/programs/records/values.h"
 #include "sim/programs/records/words.h"
 #include "sim/run/plan/nodes.h"
+#include "sim/run/roles/kit_role.h"
 #include "sim/run/roles/program_roles.h"
 #include "sim/workload/sites.h"
 
@@ -107,7 +108,9 @@ void RecordsView::returned(const TraceEvent& event) {
 std::string RecordsView::name(NodeId node) const { return name_in_run(setup_, node); }
 
 std::string RecordsView::name_with_role(NodeId node) const {
-  return role(node).empty() ? name(node) : fmt::format("{} ({})", name(node), role(node));
+  const run::Role* const found = role_of(*setup_.scenario, node);
+  if (found == nullptr || found->name().empty()) return name(node);
+  return fmt::format("{} ({})", name(node), shown_name_of(*found));
 }
 
 std::string RecordsView::role(NodeId node) const {

@@ -6,6 +6,7 @@
 #include <cmath>
 #include <utility>
 
+#include "sim/core/join.h"
 #include "sim/programs/records/values.h"
 
 namespace seedbed::programs {
@@ -108,7 +109,7 @@ std::optional<ItemAnomaly> SetItems::surplus_in(const Set& set) const {
             fmt::format("{} is there, but no add of it can have taken effect: {} has it",
                         clean_name(item), words_for(*read.operation)),
             {end},
-            "the same without " + clean_name(item)};
+            "an answer without " + clean_name(item)};
       }
       if (count == 1) continue;
       return ItemAnomaly{ItemAnomaly::Kind::kDuplicate,
@@ -116,7 +117,8 @@ std::optional<ItemAnomaly> SetItems::surplus_in(const Set& set) const {
                                      count == 2 ? "twice" : fmt::format("{} times", count),
                                      words_for(*read.operation)),
                          {add->second->invoked, end},
-                         fmt::format("the same with {} once", clean_name(item))};
+                         fmt::format("an answer with {} once", clean_name(item)),
+                         add->second};
     }
   }
   return std::nullopt;
@@ -158,7 +160,7 @@ ItemAnomaly SetItems::loss(const Set& set, const RecordedOperation& add, const R
   return {ItemAnomaly::Kind::kLost,
           std::move(message),
           {add.invoked, *add.ended, *read.operation->ended},
-          "the same with " + item};
+          with_missing_items(set, read)};
 }
 
 ItemAnomaly SetItems::delay(const RecordedOperation& add, const Read& without,
@@ -176,7 +178,19 @@ ItemAnomaly SetItems::delay(const RecordedOperation& add, const Read& without,
                   "and there after {:.3g} s",
                   item, roundest_between(low, high), words_for(*without.operation), low, high),
       {add.invoked, *add.ended, *without.operation->ended},
-      "the same with " + item};
+      "an answer with " + item};
+}
+
+std::string SetItems::with_missing_items(const Set& set, const Read& read) {
+  constexpr size_t kMaxNamedItems = 5;
+  std::vector<std::string> missing;
+  for (const auto& [item, add] : set.adds) {
+    if (is_acknowledged_before(*add, *read.operation) && !read.counts.contains(item))
+      missing.push_back(clean_name(item));
+  }
+  missing.erase(std::unique(missing.begin(), missing.end()), missing.end());
+  return fmt::format("an answer with {}, which had been acknowledged",
+                     join_first(missing, kMaxNamedItems));
 }
 
 std::string SetItems::words_for(const RecordedOperation& read) const {

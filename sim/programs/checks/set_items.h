@@ -20,6 +20,7 @@ struct ItemAnomaly {
   std::string message;  // begins with the item
   std::vector<Fact> facts;
   std::string expected;
+  const RecordedOperation* doubled = nullptr;  // the add of a duplicate
 };
 
 class SetItems {
@@ -58,6 +59,8 @@ class SetItems {
   std::optional<ItemAnomaly> missing_in(const Set& set, LastReads last_reads) const;
   ItemAnomaly loss(const Set& set, const RecordedOperation& add, const Read& read) const;
   ItemAnomaly delay(const RecordedOperation& add, const Read& without, const Read& with) const;
+  // "an answer with c4.2 and c5.1": the acknowledged items that `read` lacks.
+  static std::string with_missing_items(const Set& set, const Read& read);
   std::string words_for(const RecordedOperation& read) const;
 
   const RecordsView* run_;

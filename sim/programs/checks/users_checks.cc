@@ -106,10 +106,11 @@ class UsersChecks final : public RecordsCheck {
     std::string supervised_errors;
     const auto fail = [&](const std::string& what, const char* due, Cause cause) {
       const std::string errors = stderr_summary(child ? child->take_errors() : supervised_errors);
+      const std::string actual = fmt::format("the checker `{}` {}", command.line, what);
       conclude(
           lies_with_host(cause) ? CheckStatus::kInconclusive : CheckStatus::kViolation,
-          fmt::format("the checker `{}` {}{}", command.line, what, quoted_output("stderr", errors)),
-          {}, kNoEvent, {.expected = due, .diagnosis = {.cause = cause, .output = errors}});
+          actual + quoted_output("stderr", errors), {}, kNoEvent,
+          {.actual = actual, .expected = due, .diagnosis = {.cause = cause, .output = errors}});
       checks_.clear();
       return false;
     };

@@ -112,9 +112,8 @@ std::string Conversation::describe(const StreamSegment& segment, const Stream& s
     kind = fmt::format(" ({} behind)", request_segments_ - answered_);
   if (content.empty() && !is_resent && !has_failed_) content = decoder_->progress(segment.from);
   if (content.empty()) content = fmt::format("{} byte{}", size, size == 1 ? "" : "s");
-  return fmt::format("{}{}{}: {}{}", decoder_->name(),
-                     segment.from == Side::kServer ? " reply" : "", kind, content,
-                     segment.fin ? " [FIN]" : "");
+  return fmt::format("{}{}{}: {}", decoder_->name(), segment.from == Side::kServer ? " reply" : "",
+                     kind, content);
 }
 
 }  // namespace seedbed::programs::traffic

@@ -2,14 +2,13 @@
 // else is found first. Then the operation is put, unanswered, at each place in it that its times
 // allow; if what comes after stays legal, the answer that the state gives there is a legal one.
 // Another order may give others: so the values that were written or put there are tried as well.
+#include "sim/check/linear/legal_answers.h"
+
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <set>
 
-#include "sim/check/counterexample/contradiction.h"
-#include "sim/check/counterexample/leave_out.h"
-#include "sim/check/linear/key.h"
 #include "sim/check/model/text.h"
 
 namespace seedbed {
@@ -70,13 +69,12 @@ std::string answer_in(const Model& model, std::string_view state, const Operatio
   return matches ? "succeeded" : "found another value";
 }
 
-void add(const std::string& answer, const CounterexampleOptions& options, Counterexample* example) {
-  std::vector<std::string>& legal = example->legal;
-  if (std::find(legal.begin(), legal.end(), answer) != legal.end()) return;
-  if (legal.size() < options.shown_answers) {
-    legal.push_back(answer);
+void add_legal(const std::string& answer, const LegalAnswerLimits& limits, LegalAnswers* legal) {
+  if (std::ranges::count(legal->texts, answer) > 0) return;
+  if (legal->texts.size() < limits.shown) {
+    legal->texts.push_back(answer);
   } else {
-    example->more_legal = true;
+    legal->has_more = true;
   }
 }
 
@@ -103,18 +101,18 @@ class Answers {
     return true;
   }
 
-  void collect(const CounterexampleOptions& options, Counterexample* example) const {
+  void collect(const LegalAnswerLimits& limits, LegalAnswers* legal) const {
     std::string state = key_.initial();
     size_t first = 0;
     for (size_t i = 0; i < order_.size(); ++i) {
       if (precedes(*key_.entries()[order_[i]], suspect())) first = i + 1;
     }
-    const size_t tried = std::min(options.tried_answers, order_.size() + 1);
+    const size_t tried = std::min(limits.tried, order_.size() + 1);
     first = std::max(first, order_.size() + 1 - tried);
     for (size_t i = 0; i < first; ++i) state = after(state, order_[i]);
     for (size_t place = first; place <= order_.size(); ++place) {
       const std::string answer = answer_in(key_.model(), state, suspect().operation);
-      if (!answer.empty() && rest_is_legal(place, state)) add(answer, options, example);
+      if (!answer.empty() && rest_is_legal(place, state)) add_legal(answer, limits, legal);
       if (place < order_.size()) state = after(state, order_[place]);
     }
   }
@@ -170,43 +168,57 @@ bool is_legal(LinearKey& key, const std::vector<Role>& roles, uint64_t* budget) 
   return found == SearchStatus::kLinearizable;
 }
 
+// The latest write that has replaced the whole state before the suspect began; null if none has.
+const Entry* last_replacement(const LinearKey& key, size_t suspect) {
+  for (size_t i = suspect; i-- > 0;) {
+    const Entry& entry = *key.entries()[i];
+    if (entry.ok() && precedes(entry, *key.entries()[suspect]) &&
+        key.model().kind(key.exchange(i)) == OperationKind::kBlind)
+      return &entry;
+  }
+  return nullptr;
+}
+
 // Tries the values of the others, the latest first.
-void try_values(const History& history, const Model& model, std::vector<const Entry*> entries,
-                size_t suspect, const CounterexampleOptions& options, Counterexample* example) {
-  Entry other = *entries[suspect];
-  if (!finds_a_value(other.operation, model)) return;
-  const std::vector<const Entry*> all = entries;
+void try_values(const LinearKey& original, size_t suspect, EventIndex last,
+                const LegalAnswerLimits& limits, LegalAnswers* legal) {
+  const std::vector<const Entry*>& all = original.entries();
+  Entry other = *all[suspect];
+  if (!finds_a_value(other.operation, original.model())) return;
+  std::vector<const Entry*> entries = all;
   entries[suspect] = &other;
-  LinearKey key(model, entries, &history);
-  const std::vector<Role> roles = key.roles_at(example->last);
+  LinearKey key(original.model(), entries, original.history());
+  key.set_initial(original.initial());
+  const std::vector<Role> roles = key.roles_at(last);
   uint64_t budget = kMostStepsInAll;
   size_t tried = 0;
   std::set<std::string_view> known;
-  for (size_t i = all.size(); i-- > 0 && tried < options.tried_answers && !example->more_legal;) {
+  const Entry* const replacement = last_replacement(original, suspect);
+  for (size_t i = all.size(); i-- > 0 && tried < limits.tried && !legal->has_more;) {
     const std::string& value = all[i]->operation.argument;
     if (roles[i] == Role::kAbsent || i == suspect || value.empty()) continue;
+    if (replacement != nullptr && precedes(*all[i], *replacement)) continue;
     if (!known.insert(value).second) continue;
     ++tried;
     other.response = Response::found(value);
-    if (is_legal(key, roles, &budget)) add("returned " + in_quotes(value), options, example);
+    if (is_legal(key, roles, &budget)) add_legal("returned " + in_quotes(value), limits, legal);
   }
-  if (tried == options.tried_answers) example->more_legal = true;
+  if (tried == limits.tried) legal->has_more = true;
+  const auto appends = [](const Entry* entry) { return entry->operation.function == kAppend; };
+  legal->is_complete = !legal->has_more && std::ranges::none_of(all, appends);
 }
 
 }  // namespace
 
-void find_legal_answers(const History& history, const Model& model,
-                        const std::vector<const Entry*>& entries,
-                        const CounterexampleOptions& options, Counterexample* example) {
-  LinearKey key(model, entries, &history);
-  std::vector<Role> roles = key.roles_at(example->last);
-  size_t suspect = 0;
-  while (suspect < entries.size() && entries[suspect]->id != example->suspect) ++suspect;
-  if (suspect == entries.size()) return;
+LegalAnswers legal_answers(LinearKey& key, size_t suspect, EventIndex last,
+                           const LegalAnswerLimits& limits) {
+  LegalAnswers legal;
+  std::vector<Role> roles = key.roles_at(last);
   roles[suspect] = Role::kAbsent;
   Answers answers(key, suspect);
-  if (answers.find_order(roles)) answers.collect(options, example);
-  try_values(history, model, entries, suspect, options, example);
+  if (answers.find_order(roles)) answers.collect(limits, &legal);
+  try_values(key, suspect, last, limits, &legal);
+  return legal;
 }
 
 }  // namespace seedbed
