@@ -82,12 +82,13 @@ class StallAnalyst {
   void analyse() {
     if (!shorten_all_at_once()) {
       if (lines_of_stalls(failure_.script).size() > kMaxAnalysedStalls)
-        return conclude(FailureKind::kUndecided, "the run has too many stalls");
+        return conclude(FailureKind::kUndecided, "too many stalls are left after shrinking");
       merge_stalls();
       for (const int line : lines_of_stalls(failure_.script)) shorten(line);
     }
     is_shortest_ = true;
     publish();
+    describe_late_threads();
     classify();
   }
 
@@ -119,6 +120,21 @@ class StallAnalyst {
             .stalls = experiment.stalls()};
   }
 
+  // The stalls themselves are often deep in a library, which tells the user nothing.
+  void describe_late_threads() {
+    StallExperiment experiment({});
+    experiment.describe_late_threads();
+    Scenario watched = failure_.scenario;
+    own_inputs(watched).stall_experiment = &experiment;
+    if (!shows(runner_.run(watched, failure_.seed, {.script = &failure_.script}), failure_)) return;
+    for (const auto& [id, late] : experiment.late_threads()) {
+      if (late.sleep.empty()) continue;
+      lateness_ += fmt::format(
+          "Thread {}{} was late, and the sleep in {} ended first. ", late.lineage,
+          late.runs.empty() ? "" : fmt::format(", which runs {},", late.runs), late.sleep);
+    }
+  }
+
   bool adopt_if_it_fails(run::Script script) {
     StallTrial trial = run_trial(script);
     if (!trial.fails || trial.stale_lines > 0) return false;
@@ -133,6 +149,7 @@ class StallAnalyst {
     parent_.send(to_message({{"script", std::vector<uint8_t>(bytes.begin(), bytes.end())},
                              {"is_shortest", is_shortest_},
                              {"kind", static_cast<int>(kind_)},
+                             {"lateness", lateness_},
                              {"evidence", evidence_}}));
   }
 
@@ -209,8 +226,8 @@ class StallAnalyst {
           move_earlier({line, length, switch_us, best_->places[seen->place].time}, seen->place);
       if (kind == FailureKind::kRace) {
         return conclude(kind,
-                        "Another thread must run during the stall, once its timer has woken it. "
-                        "The test passes if the same thread is as late, but stalls earlier.");
+                        "Another thread wakes up during the stall and overtakes the stalled one. "
+                        "The same delay at an earlier place does no harm.");
       }
       delays += kind == FailureKind::kTightTimeout ? 1 : 0;
     }
@@ -310,6 +327,7 @@ class StallAnalyst {
   bool is_shortest_ = false;
   FailureKind kind_ = FailureKind::kUndecided;
   std::string evidence_;
+  std::string lateness_;  // sentences, each with a space behind it
 };
 
 std::string sentences_of(const StallAnalysis& analysis) {
@@ -319,7 +337,7 @@ std::string sentences_of(const StallAnalysis& analysis) {
     return fmt::format("This is a tight timeout: the test fails if a thread is {} late. {}",
                        stall_length_text(longest_stall_us(analysis.script)), analysis.evidence);
   }
-  return fmt::format("This may be a race or a tight timeout: {}.",
+  return fmt::format("Seedbed cannot tell whether this is a race or a tight timeout: {}.",
                      analysis.evidence.empty() ? "the experiments ended early (--shrink-time)"
                                                : analysis.evidence);
 }
@@ -342,6 +360,7 @@ StallAnalysis analyse_stalls(Runner& runner, const Reproducer& failure,
       [&](const MessageSocket& parent) { StallAnalyst(runner, failure, parent).analyse(); },
       must_stop);
   StallAnalysis analysis{.script = failure.script};
+  std::string lateness;
   if (!last.empty()) {
     const WorkerJson known = WorkerJson::parse(last);
     const std::vector<uint8_t> bytes = known.at("script");
@@ -349,8 +368,9 @@ StallAnalysis analyse_stalls(Runner& runner, const Reproducer& failure,
     analysis.is_shortest = known.at("is_shortest");
     analysis.kind = static_cast<FailureKind>(known.at("kind").get<int>());
     analysis.evidence = known.at("evidence");
+    lateness = known.at("lateness");
   }
-  analysis.evidence = sentences_of(analysis);
+  analysis.evidence = lateness + sentences_of(analysis);
   return analysis;
 }
 

@@ -5,6 +5,7 @@
 #include "sim/child/host/program_inputs.h"
 #include "sim/guest/code/runtime_files.h"
 #include "sim/guest/kernel.h"
+#include "sim/guest/stalls/stalls.h"
 
 namespace seedbed::guest {
 namespace {
@@ -42,16 +43,30 @@ Duration StallExperiment::arrive(const Kernel& kernel, const Thread& thread) {
     places_.clear();
     stalls_.clear();
     unfinished_.clear();
+    late_threads_.clear();
   }
+  const auto late = late_threads_.find(thread.id);
+  if (late != late_threads_.end() && late->second.runs.empty())
+    late->second.runs = users_place_of(kernel, thread);
   calls_ = kernel.calls;
   places_.push_back({.thread = thread.id, .time = kernel.now()});
   return places_.size() == added_.place + 1 ? added_.length : Duration();
+}
+
+void StallExperiment::note_end_of_sleep(const Kernel& kernel, const Thread& thread) {
+  if (!thread.last_call.ends_with("nanosleep")) return;
+  for (const size_t position : unfinished_) {
+    const int stalled = places_[stalls_[position].place].thread;
+    std::string& sleep = late_threads_.at(stalled).sleep;
+    if (stalled != thread.id && sleep.empty()) sleep = users_place_of(kernel, thread);
+  }
 }
 
 bool StallExperiment::holds(const Kernel& kernel, Thread& thread) {
   StallExperiment* const self = ProgramScope::inputs().stall_experiment;
   if (self == nullptr) return false;
   const Duration added = self->arrive(kernel, thread);
+  if (self->describes_) self->note_end_of_sleep(kernel, thread);
   std::erase_if(self->unfinished_, [&](size_t position) {
     ChosenStall& stall = self->stalls_[position];
     if (self->places_[stall.place].thread != thread.id) return false;
@@ -70,6 +85,11 @@ Duration StallExperiment::length_at(const Kernel& kernel, const std::string& poi
   if (chosen > Duration::zero()) {
     self->unfinished_.push_back(self->stalls_.size());
     self->stalls_.push_back({.point = point, .visit = visit, .place = self->places_.size() - 1});
+    const Thread& late = *kernel.current;
+    if (self->describes_) {
+      self->late_threads_.try_emplace(late.id,
+                                      LateThread{late.lineage, users_place_of(kernel, late), ""});
+    }
   }
   return chosen + added;
 }

@@ -11,6 +11,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -42,6 +43,13 @@ class StallExperiment {
     Duration switch_interval{};
   };
 
+  // A thread that has stalled, in terms of the user's code. What is not known is empty.
+  struct LateThread {
+    std::string lineage;
+    std::string runs;   // its first frame of the user's code, from its first stall on
+    std::string sleep;  // where another thread's sleep ended during one of its stalls
+  };
+
   // With `has_more_places`, the run also has the places that its plan has left out by chance, and
   // all those of the kind `sync`. Its hot sites then rest earlier, which may rename its stalls.
   explicit StallExperiment(const AddedStall& added, bool has_more_places = false)
@@ -49,6 +57,9 @@ class StallExperiment {
 
   const std::vector<Place>& places() const { return places_; }
   const std::vector<ChosenStall>& stalls() const { return stalls_; }
+  // Makes the run fill late_threads(). That reads call stacks, which is slow.
+  void describe_late_threads() { describes_ = true; }
+  const std::map<int, LateThread>& late_threads() const { return late_threads_; }
 
   // --- For the supervisor. They do nothing in a run without an experiment. ---
 
@@ -61,6 +72,7 @@ class StallExperiment {
 
  private:
   Duration arrive(const Kernel& kernel, const Thread& thread);
+  void note_end_of_sleep(const Kernel& kernel, const Thread& thread);
 
   AddedStall added_;
   bool has_more_places_;
@@ -68,6 +80,8 @@ class StallExperiment {
   std::vector<ChosenStall> stalls_;
   std::vector<size_t> unfinished_;  // positions in `stalls_`
   uint64_t calls_ = 0;              // of the node, at the last place
+  bool describes_ = false;
+  std::map<int, LateThread> late_threads_;
 };
 
 }  // namespace seedbed::guest

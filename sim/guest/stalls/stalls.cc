@@ -109,6 +109,17 @@ std::string who_ran(const std::map<int, std::string>& threads) {
 
 }  // namespace
 
+std::string users_place_of(const Kernel& kernel, const Thread& thread) {
+  const std::vector<Frame> native = call_stack_of(thread.tracee, kFramesSearchedForStall);
+  const std::vector<ScriptFrame> script = script_frames_of(thread, native);
+  if (!script.empty()) return script.front().is_library ? "" : script.front().text();
+  for (const Frame& frame : native) {
+    const SourcePlace place = source_place_of(frame, kernel.known_path(frame.path));
+    if (place.line > 0 && !is_in_system_library(place)) return place.text();
+  }
+  return "";
+}
+
 bool Stalls::applies(unsigned kinds) const {
   return (plan_.kinds & kinds) != 0 && kernel_.threads.size() > 1 && kernel_.port->may_stall() &&
          (kernel_.test_gate == nullptr || kernel_.test_gate->is_test_running());

@@ -20,6 +20,9 @@ namespace seedbed::guest {
 struct Kernel;
 struct Thread;
 
+// The innermost frame of `thread` that is the user's own code; empty if there is none.
+std::string users_place_of(const Kernel& kernel, const Thread& thread);
+
 class Stalls {
  public:
   struct Point {

@@ -3,6 +3,9 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
+#include <algorithm>
+#include <sstream>
+
 #include "sim/core/join.h"
 #include "sim/driver/files/output_file.h"
 #include "sim/run/text/text_blocks.h"
@@ -52,6 +55,28 @@ Json exec_report_json(const ExecReport& report) {
   return json;
 }
 
+// Of each thread's stack, the innermost frames; those with a line of source if it has any.
+std::string short_stacks(const std::string& threads) {
+  constexpr size_t kMaxFrames = 4;
+  std::vector<std::vector<std::string>> stacks;  // each begins with the thread's own line
+  std::istringstream lines(threads);
+  for (std::string line; std::getline(lines, line);) {
+    if (stacks.empty() || !line.starts_with(' ')) stacks.emplace_back();
+    stacks.back().push_back(line);
+  }
+  const auto lacks_source = [](const std::string& line) {
+    return line.starts_with(' ') && !line.starts_with("  (") &&
+           line.find(" at ") == std::string::npos;
+  };
+  std::string text;
+  for (std::vector<std::string>& stack : stacks) {
+    if (!std::all_of(stack.begin() + 1, stack.end(), lacks_source))
+      std::erase_if(stack, lacks_source);
+    for (size_t i = 0; i < std::min(stack.size(), 1 + kMaxFrames); ++i) text += stack[i] + '\n';
+  }
+  return text;
+}
+
 std::string stalls_text(const std::vector<std::string>& stalls) {
   constexpr size_t kMaxShown = 10;
   const size_t hidden = stalls.size() - std::min(stalls.size(), kMaxShown);
@@ -63,10 +88,11 @@ std::string stalls_text(const std::vector<std::string>& stalls) {
 std::string text_after_output(const ExecReport& report) {
   std::string text;
   if (!report.headline.empty()) text += fmt::format("seedbed: {}\n", report.headline);
-  if (report.run && !report.run->threads.empty()) text += indented(report.run->threads);
+  if (report.run && !report.run->threads.empty())
+    text += indented(short_stacks(report.run->threads));
+  if (!report.evidence.empty()) text += fmt::format("seedbed: {}\n", report.evidence);
   if (!report.stalls_heading.empty())
     text += fmt::format("seedbed: {}\n{}", report.stalls_heading, stalls_text(report.run->stalls));
-  if (!report.evidence.empty()) text += fmt::format("seedbed: {}\n", report.evidence);
   for (const std::string& note : report.notes) text += fmt::format("seedbed: {}\n", note);
   if (!report.repeat_seed.empty())
     text += fmt::format("seedbed: To repeat the seed:\n  {}\n", report.repeat_seed);

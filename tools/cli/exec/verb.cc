@@ -1,5 +1,8 @@
 #include "tools/cli/exec/verb.h"
 
+#include <fmt/format.h>
+
+#include <algorithm>
 #include <memory>
 
 #include "tools/cli/common/verb.h"
@@ -133,6 +136,8 @@ std::vector<std::string> take_exec_command(std::vector<std::string>& words, cons
       ++end;
   }
   std::vector<std::string> command(end != words.end() && *end == "--" ? end + 1 : end, words.end());
+  if (end != words.end() && *end != "--" && std::ranges::count(command, "--seeds") > 0)
+    fmt::print(stderr, "seedbed: --seeds goes to your command; to search, write it before that\n");
   words.erase(end, words.end());
   return command;
 }
