@@ -70,6 +70,8 @@ std::string complaint_about(const ChildCommand& command) {
   const bool exists = S_ISREG(host_view().mode_of(file));
   if (name.find('/') == std::string::npos && !is_shared_object(command)) {
     if (find_on_path(name, command.directory, command.environment) != name) return "";
+    if (!exists && name.find(' ') != std::string::npos)
+      return fmt::format("there is no program '{}': leave out the quotes around the command", name);
     return fmt::format("there is no program {} on the PATH: {}", name,
                        exists ? "write ./" + name : "install it");
   }

@@ -1,9 +1,12 @@
 #include "sim/child/stderr_summary.h"
 
+#include <algorithm>
 #include <cstddef>
+#include <map>
 #include <sstream>
 
 #include "sim/child/crash_lines.h"
+#include "sim/core/join.h"
 
 namespace seedbed {
 
@@ -27,16 +30,23 @@ std::string stderr_summary(const std::string& errors) {
     const size_t top = lines.front().starts_with("Traceback") ? 0 : kAtEachEnd;
     lines = crash_lines(lines, {.first = top, .last = kAtEachEnd});
   }
+  constexpr size_t kMaxIndentation = 16;
+  std::map<std::string, std::string> indentations;
+  std::istringstream stream(errors);
+  for (std::string line; std::getline(stream, line);) {
+    const size_t size = std::min(line.find_first_not_of(" \t"), line.size());
+    indentations[line.substr(size)] = line.substr(0, std::min(size, kMaxIndentation));
+  }
   std::string text;
-  for (const std::string& line : lines) text += (text.empty() ? "" : "\n") + line.substr(0, 160);
+  for (const std::string& line : lines)
+    text += (text.empty() ? "" : "\n") + indentations[line] + line.substr(0, 160);
   return text;
 }
 
 std::string quoted_output(std::string_view label, std::string_view lines) {
   if (lines.empty()) return "";
-  std::string text = std::string("; its ").append(label).append(": ");
-  for (const char c : lines) text += c == '\n' ? " | " : std::string(1, c);
-  return text;
+  return "; its " + std::string(label) + ": " +
+         join_with(lines_without_indentation(std::string(lines)), " | ");
 }
 
 }  // namespace seedbed

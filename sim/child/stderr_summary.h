@@ -10,7 +10,8 @@ namespace seedbed {
 // The lines of `text` that are not blank, without their indentation.
 std::vector<std::string> lines_without_indentation(const std::string& text);
 
-// The lines of `errors` that say most about a failure, separated by newlines.
+// The lines of `errors` that say most about a failure, separated by newlines. They keep their
+// indentation.
 std::string stderr_summary(const std::string& errors);
 
 // "; its LABEL: first line | ... | last line", to append to the message of a failure. Empty if

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/child/host/run_status.h"
 #include "sim/core/check.h"
 #include "sim/explore/reproducer/replay/byte_comparison.h"
 #include "sim/explore/reproducer/replay/limit_endings.h"
@@ -38,17 +39,28 @@ Cycle::Hunted Cycle::hunt_with_controls(CampaignOptions options, guest::BlockWat
   options.revision = context_.revision;
   const bool estimates = !options.time && subject_of(options.scenarios.front()).is_users_code;
   const size_t workers = std::max<size_t>(options.workers, 1);
+  const auto begin = std::chrono::steady_clock::now();
+  RunStatus status;
+  for (Scenario& scenario : options.scenarios) {
+    if (subject_of(scenario).has_own_io) own_inputs(scenario).status = &status;
+  }
+  const auto show_work = [&](std::string_view work) {
+    progress->show(fmt::format("{}{}{}", work, status.text().empty() ? "" : ": ", status.text()));
+  };
   options.progress = [&, time = options.time](const CampaignResult& so_far) {
     if (estimates) progress->estimate(so_far, workers);
+    if (so_far.runs == so_far.runs_before && !status.text().empty())
+      return show_work("the first seed");
     progress->show(so_far, time);
   };
-  HuntControls controls(std::move(options), [&](std::string_view work) { progress->show(work); });
+  HuntControls controls(std::move(options), show_work);
   controls.run_calm_runs();
   CampaignResult result = controls.run_seeds([&](CampaignOptions covered) {
     for (Scenario& scenario : covered.scenarios) own_inputs(scenario).block_watcher = coverage;
     return source(covered);
   });
   controls.run_controls(result);
+  result.elapsed = std::chrono::steady_clock::now() - begin;
   return {std::move(result), controls.records()};
 }
 
@@ -80,7 +92,8 @@ Shrunk Cycle::shrink(const Reproducer& whole, const ShrinkLimits& limits) {
                         .revision = context_.revision,
                         .interrupted = context_.interrupted,
                         .workers = limits.workers,
-                        .counts_processor_time = !limits.time.is_stated};
+                        .counts_processor_time = !limits.time.is_stated,
+                        .runs = limits.runs};
   if (!limits.file.empty()) {
     options.better = [&](Reproducer best) {
       best.about = whole.about;

@@ -50,6 +50,7 @@ class Cycle {
     ShrinkTime time;
     uint32_t workers = 1;
     std::string file = {};  // gets each smaller reproducer at once, so that a kill loses nothing
+    uint64_t runs = 0;      // as in ShrinkOptions
   };
 
   explicit Cycle(DriverContext context) : context_(std::move(context)) {}

@@ -1,5 +1,6 @@
 #include "sim/explore/worker_process.h"
 
+#include <sys/fcntl.h>
 #include <sys/poll.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
@@ -91,6 +92,14 @@ void WorkerProcess::finish() {
   while (pid_ > 0 && waitpid(pid_, nullptr, 0) < 0 && errno == EINTR) {
   }
   pid_ = -1;
+}
+
+void discard_output() {
+  const int nowhere = open("/dev/null", O_WRONLY | O_CLOEXEC);
+  if (nowhere < 0) return;
+  dup2(nowhere, STDOUT_FILENO);
+  dup2(nowhere, STDERR_FILENO);
+  close(nowhere);
 }
 
 std::optional<size_t> wait_for_any(const std::vector<const WorkerProcess*>& workers,

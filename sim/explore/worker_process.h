@@ -41,6 +41,9 @@ class WorkerProcess {
   std::string folder_;  // the child's TemporaryRoot; empty if none could be made
 };
 
+// From now on, what this process and its programs print goes nowhere.
+void discard_output();
+
 // Blocks until one of `workers` has a message or has ended, and returns its position. Returns
 // nothing as soon as `must_stop` holds.
 std::optional<size_t> wait_for_any(const std::vector<const WorkerProcess*>& workers,

@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "sim/core/component_event.h"
+#include "sim/run/roles/kit_role.h"
 
 namespace seedbed {
 namespace {
@@ -30,8 +31,13 @@ std::set<std::string_view> connected_components(const std::vector<ComponentSpec>
 
 ComponentFocus::ComponentFocus(const ReportInput& whole) : input_(whole) {
   const ComponentSpec* deciding = component_of(whole.protocol, whole.result.reason_check);
-  if (deciding == nullptr) return;
-  const auto shown = connected_components(whole.protocol.components, deciding->name);
+  if (deciding == nullptr && std::ranges::count(whole.parts, kShownKitRole) < 2) return;
+  const auto shown = connected_components(
+      whole.protocol.components, deciding == nullptr ? std::string_view() : deciding->name);
+  const auto is_kit_client = [&](NodeId node) {
+    return number(node) > whole.servers && number(node) < whole.parts.size() &&
+           whole.parts[number(node)] == kShownKitRole;
+  };
   std::map<EventIndex, EventIndex> shown_cause;  // of each event that is left out
   for (StoredEvent event : whole.events) {
     if (const auto hidden = shown_cause.find(event.cause); hidden != shown_cause.end()) {
@@ -40,7 +46,11 @@ ComponentFocus::ComponentFocus(const ReportInput& whole) : input_(whole) {
     const auto owns = [&](std::string_view component) {
       return belongs_to_component(component, event.kind, event.name);
     };
-    if (!can_belong_to_component(event.kind) || std::any_of(shown.begin(), shown.end(), owns)) {
+    const bool is_shown =
+        deciding == nullptr
+            ? !is_kit_client(event.node) || !is_kit_client(event.peer)
+            : !can_belong_to_component(event.kind) || std::ranges::any_of(shown, owns);
+    if (is_shown) {
       events_.push_back(event);
     } else {
       shown_cause[event.index] = event.cause;

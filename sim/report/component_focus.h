@@ -1,5 +1,6 @@
 // ComponentFocus: a report's input without the events of components that have nothing to do with
-// the deciding check. Components that use each other, directly or not, stay together.
+// the deciding check. Components that use each other, directly or not, stay together. What the
+// kit's clients tell each other is left out, too.
 #pragma once
 
 #include <vector>

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <set>
+#include <sstream>
 #include <utility>
 
 #include "sim/history/printable.h"
@@ -89,7 +90,9 @@ class Drawing {
     for (size_t i = 0; i < scene_.rows.size(); ++i) {
       if (i > 0) draw_gap(scene_.rows[i - 1], scene_.rows[i], &lines);
       const size_t below = below_;
-      draw_row(scene_.rows[i], &lines);
+      const bool has_facts = !scene_.rows[i].facts.empty() && !style_.facts.empty();
+      if (!has_facts || shows_more_than_fact(scene_.rows[i])) draw_row(scene_.rows[i], &lines);
+      if (has_facts) write_facts(scene_.rows[i], &lines);
       // The trail must not use up the lines that the notes of later facts need.
       if (!scene_.rows[i].steps.empty()) below_ = below;
     }
@@ -103,6 +106,32 @@ class Drawing {
   }
 
  private:
+  // An arrow or a crash is drawn, while the fact says more than a node's own caption.
+  static bool shows_more_than_fact(const SceneRow& row) {
+    using enum EventKind;
+    return row.event != nullptr &&
+           EventKinds(kSend, kReceive, kDrop, kCrash, kStart).contains(row.event->kind);
+  }
+
+  void write_facts(const SceneRow& row, std::vector<std::string>* lines) const {
+    Page page;
+    for (const size_t position : row.facts) {
+      const Fact& fact = style_.facts.at(position - 1);
+      const std::string name = name_of(fact.node);
+      const std::string_view role = role_at(events_, fact.node, fact.event);
+      std::string text = cut(plain(fact.text), 2 * report_width() - 60);
+      if (const size_t at = (text + ' ').find(" by " + name + ' '); at < text.size())
+        text.erase(at, name.size() + 4);
+      for (const char step : row.steps) text += fmt::format("  <- ({})", step);
+      page.hanging(
+          fmt::format("{:>{}} >> ", cut(seconds_text(fact.time), time_width_), time_width_),
+          fmt::format("{}{}: {}", name, role.empty() ? "" : fmt::format(" ({})", role), text));
+    }
+    std::istringstream text(page.take());
+    for (std::string line; std::getline(text, line);)
+      lines->push_back(Ink(style_.colour).bold(line));
+  }
+
   // The counts come first, so that a narrow report does not cut them off.
   std::string hidden_losses() const {
     size_t crashes = 0;
@@ -119,6 +148,7 @@ class Drawing {
     if (losses > 0) text += fmt::format(" {} loss{} of data", losses, losses == 1 ? "" : "es");
     text += " on";
     for (const NodeId node : nodes) text += ' ' + name_of(node);
+    if (scene_.hidden == 0) return text + ")";
     return fmt::format("{}; {} between the rows)", text, count_text(scene_.hidden, "event"));
   }
 
@@ -281,6 +311,7 @@ class Drawing {
 
   std::string references(const SceneRow& row) const {
     std::string text;
+    if (!row.facts.empty() && !style_.facts.empty()) return text;
     for (const size_t fact : row.facts) text += fmt::format(" ({})", fact);
     if (row.noticed && text.empty()) text = " noticed here";
     for (const char step : row.steps) text += fmt::format(" ({})", step);
@@ -398,9 +429,18 @@ class Drawing {
     if (!fits) note(content);
   }
 
+  // The line of a fact follows its arrow, which need not repeat it.
+  std::string_view unless_in_fact(const SceneRow& row, std::string_view content) const {
+    const auto has_it = [&](size_t position) {
+      return position <= style_.facts.size() && style_.facts[position - 1].text.ends_with(content);
+    };
+    return std::ranges::any_of(row.facts, has_it) ? "" : content;
+  }
+
   void draw_receive(const SceneRow& row) {
     const StoredEvent& event = *row.event;
-    const std::string_view content = row.send == nullptr ? "" : row.send->content;
+    const std::string_view content =
+        row.send == nullptr ? "" : unless_in_fact(row, row.send->content);
     draw_message(event.peer, event.node, {.name = event.caption, .content = content}, true);
     if (event.value != 0) note("a duplicate");
     if (row.send != nullptr && overtaken(row) && took_long(*row.send, event)) {
@@ -423,7 +463,8 @@ class Drawing {
   void draw_send(const SceneRow& row) {
     const StoredEvent& event = *row.event;
     if (row.drop != nullptr) return draw_drop(event, *row.drop, row.alike);
-    draw_message(event.node, event.peer, {.name = event.caption, .content = event.content},
+    draw_message(event.node, event.peer,
+                 {.name = event.caption, .content = unless_in_fact(row, event.content)},
                  row.receive != nullptr || is_end(row));
     if (is_end(row) || (row.receive != nullptr && !took_long(event, *row.receive))) return;
     note(row.receive != nullptr ? fmt::format("arrives {}", seconds_text(row.receive->time))

@@ -4,8 +4,8 @@
 //    9.800 s ================ partition: n1 | n2 n3 =================
 //   10.200 s        |<------------------Put-------------------|
 //   10.200 s        |-------AppendEntries------x|             |       cut off
-//   10.201 s    commit 4          |             |             |       <- (1)
-//   10.313 s        |         LEADER t2         |             |       <- (2)
+//   10.201 s    commit 4          |             |             |
+//   10.313 s >> n2: became leader of term 2, with a log of 3 entries
 //
 // Lifelines: `|` up, `:` paused, blank down.
 #pragma once
@@ -23,6 +23,7 @@ struct DiagramStyle {
   bool colour = false;             // rows that facts refer to stand out
   std::vector<std::string> parts;  // what nodes are there for, by id: a second heading
   Duration notable_delay{};        // of a message that took less, no second time is given
+  std::vector<Fact> facts = {};  // of the scene, to be written out; without them, rows get numbers
 };
 
 // Lines of at most report_width() characters, without their ends: a heading, the rows, and if

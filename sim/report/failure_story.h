@@ -1,6 +1,7 @@
-// The events that the report of a failure selects for its diagram, for other views of the run.
+// The events that the report of a failure is about, for its own sections and for other views.
 #pragma once
 
+#include "sim/report/origin/trail.h"
 #include "sim/report/report.h"
 #include "sim/report/scene.h"
 
@@ -9,9 +10,23 @@ namespace seedbed {
 struct FailureStory {
   Scene scene;                    // points into the events of the input
   EventIndex noticed = kNoEvent;  // kNoEvent: the failure has no single moment
+  std::vector<Fact> facts;        // those of the deciding check, and the event that it blames
 };
 
-// The scene has at most `rows` rows.
-FailureStory failure_story(const ReportInput& input, size_t rows);
+// The scene has the facts and at most `rows` further rows. With `details`, it also has the steps of
+// trail_of_failure(), and a row may show a probe.
+FailureStory failure_story(const ReportInput& input, size_t rows, bool details);
+
+// The trail of the check that failed first.
+Trail trail_of_failure(const ReportInput& input);
+
+// The event after which nothing matters; beyond all events if the failure has no single moment.
+EventIndex end_of_story(const ReportInput& input);
+
+// The check that failed first, if that was before `check`: it lies nearer to the mistake.
+const CheckResult* broken_before(const RunResult& result, const CheckResult& check);
+
+// True if the run follows a script so short that a report can list all its faults.
+bool has_short_script(const ReportInput& input);
 
 }  // namespace seedbed

@@ -71,7 +71,7 @@ std::vector<std::string> missed(const Tally& tally) {
 
 void faults(Page& page, const Tally& tally) {
   const std::vector<std::string> fired = tally_entries(tally);
-  page.item("faults", fired.empty() ? "none fired" : list_text(fired, two_lines()));
+  page.item("faults", fired.empty() ? "none fired" : list_text(fired, 2 * two_lines()));
   const std::vector<std::string> idle = missed(tally);
   if (!idle.empty()) page.item("", "did not fire: " + list_text(idle, one_line() - 14));
 }
@@ -140,7 +140,8 @@ std::string render_pass(const ReportInput& input, const ReportStyle& style) {
   Page page;
   heading(page, input, ink);
   page.item("run", fmt::format("{}; {}", cast(input), extent(input)));
-  drawn_configuration(page, input.result);
+  if (style.details) drawn_configuration(page, input.result.drawn);
+  omitted_operations(page, input.result);
   page.item("operations", operations_text(input.result.operations));
   if (style.details) timeline(page, input);
   faults(page, input.result.faults);
@@ -152,6 +153,7 @@ std::string render_pass(const ReportInput& input, const ReportStyle& style) {
   }
   page.item("provenance", provenance(input));
   written_files(page, input);
+  page.append(input.remarks);
   page.blank();
   next_steps(page, input);
   return page.take();

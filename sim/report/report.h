@@ -60,23 +60,24 @@ struct ReportInput {
   // So many of the servers and clients were left out of the run by its script.
   size_t absent_servers = 0;
   size_t absent_clients = 0;
-  bool is_real = false;  // the servers were processes of the operating system
+  bool is_real = false;      // the servers were processes of the operating system
+  std::string remarks = {};  // lines of the caller, which stand above the next steps
 };
 
 struct ReportStyle {
   bool colour = false;   // terminal escapes, in addition to words
   bool utf8 = false;     // the diagram is drawn with box characters
-  bool details = false;  // a pass also shows its timeline, what each check examined, and its probes
+  bool details = false;  // all the evidence, and not only what fits one screen
 };
 
 // One screen (at most 30 lines) about a run that passed.
 std::string render_pass(const ReportInput& input, const ReportStyle& style = {});
 
-// Everything else: what went wrong, the facts that show it, the faults and messages that led there.
+// Every other verdict: what was seen, what was due, what led to it, and what to do next.
 std::string render_failure(const ReportInput& input, const ReportStyle& style = {});
 
-// The least that explains a failure: the sentence, what should have been, and a diagram that
-// leaves it all within `lines` lines if it can.
+// The same without the verdict and the next steps. The diagram shrinks to leave it all within
+// `lines` lines, if that is possible.
 std::string render_brief(const ReportInput& input, size_t lines, const ReportStyle& style = {});
 
 // The one that fits the verdict.

@@ -2,6 +2,8 @@
 
 #include "sim/explore/reproducer/roles.h"
 #include "sim/run/plan/requests.h"
+#include "sim/run/roles/kit_role.h"
+#include "sim/run/roles/program_roles.h"
 #include "sim/run/script.h"
 #include "sim/run/simulation.h"
 
@@ -11,10 +13,15 @@ ReportInput input_of_run(const Scenario& scenario, const RunResult& result,
                          std::span<const StoredEvent> events, const run::Script* script) {
   const Setup planned = make_setup(scenario);
   const Setup present = make_setup(scenario, script);
+  std::vector<std::string> parts = roles_in_run(scenario, script);
+  for (const NodeId client : present.clients) {
+    if (const run::Role* role = role_of(scenario.data, client))
+      parts[number(client)] = shown_name_of(*role);
+  }
   return {.result = result,
           .protocol = *scenario.protocol,
           .node_names = node_names(scenario),
-          .parts = roles_in_run(scenario, script),
+          .parts = std::move(parts),
           .servers = planned.servers.size(),
           .events = events,
           .schedule = script == nullptr ? std::vector<std::string>() : schedule_of(*script),

@@ -24,6 +24,7 @@ constexpr int kMostTopical = 90;
 constexpr int kWorthAColumn = 30;  // of what is told
 constexpr int kShortly = 6;        // so few steps back even what was said before matters
 constexpr int kNeededFault = 200;
+constexpr int kNewLeader = 160;  // between two facts
 // Of real servers: what the client of a cited operation exchanged, and what else names its key.
 constexpr int kOperationRequest = 400;
 constexpr int kSubjectStatement = 300;  // more than a server's crash
@@ -61,9 +62,9 @@ class Chooser {
     find_topics();
     find_repetitions();
     for (const uint64_t index : focus_) trace_back(EventIndex{index});
-    find_last_heard();
-    find_requests();
+    limits_.black_box ? find_requests() : find_first_requests();
     find_losses();
+    find_due_write();
     scene_.columns = columns();
     add_facts();
     add_losses();
@@ -102,25 +103,37 @@ class Chooser {
     });
   }
 
-  // A node may act on what it was told long before: of each kind of message, the last that reached
-  // it before it decided.
-  void find_last_heard() {
-    const StoredEvent* decision = find(limits_.decided);
-    if (decision == nullptr) return;
-    for (const StoredEvent& event : events_) {
-      if (event.index >= decision->index) break;
-      if (event.kind == EventKind::kReceive && event.node == decision->node &&
-          !clients_.contains(event.peer)) {
-        last_heard_[event.caption] = event.index;
-        involve(event.peer, 20);
-      }
+  // The first write of the value that was due shows where that value went.
+  void find_due_write() {
+    const std::vector<std::string> values = topics_of(limits_.due, names_);
+    if (values.size() != 1) return;
+    const auto write = std::ranges::find_if(events_, [&](const StoredEvent& event) {
+      return event.kind == EventKind::kDurable && mentions(event.content, values.front());
+    });
+    if (write == events_.end()) return;
+    due_write_ = write->index;
+    involve(write->node, kNearestCause);
+  }
+
+  // The arrival of the first message of each cited operation shows which server was asked.
+  void find_first_requests() {
+    for (const Fact& fact : facts_) {
+      const StoredEvent* event = find(fact.event);
+      if (event == nullptr || event->kind != EventKind::kInvoke) continue;
+      const auto is_request = [&](const StoredEvent& one) {
+        return one.kind == EventKind::kSend && one.node == fact.node;
+      };
+      const auto rest = events_.subspan(static_cast<size_t>(event - events_.data()));
+      const auto send = std::ranges::find_if(rest, is_request);
+      if (send == rest.end() || !receives_.contains(send->id)) continue;
+      requests_[receives_.at(send->id)->index] = kOperationRequest;
+      involve(send->peer, kNearestCause);
     }
   }
 
   // Of real servers: the requests about a cited operation, and their replies. Among equals the
   // earlier ones come first.
   void find_requests() {
-    if (!limits_.black_box) return;
     const FailureSubjects subjects(events_, {.facts = facts_});
     const Exchanges exchanges = exchanges_about(events_, subjects, limits_.rows);
     int position = 0;
@@ -250,6 +263,7 @@ class Chooser {
       for (const StoredEvent& event : events_) {
         if (mentions(words_of(event), topic)) ++count;
       }
+      has_topic_ |= count > 0;
     }
   }
 
@@ -488,11 +502,9 @@ class Chooser {
   // What a message is worth beside its causes and topics.
   int standing(const StoredEvent& event) const {
     if (is_needed_fault(event)) return kNeededFault;
-    if (!is_message(event.kind) || clients_.contains(event.node) || clients_.contains(event.peer))
-      return 0;
-    if (limits_.black_box) return event.kind == EventKind::kDrop ? 90 : 60;
-    const auto last = last_heard_.find(event.caption);
-    return last != last_heard_.end() && last->second == event.index ? kNearestCause : 0;
+    const bool is_of_client = clients_.contains(event.node) || clients_.contains(event.peer);
+    if (!limits_.black_box || !is_message(event.kind) || is_of_client) return 0;
+    return event.kind == EventKind::kDrop ? 90 : 60;
   }
 
   int rarity(std::string_view caption) const {
@@ -503,6 +515,8 @@ class Chooser {
 
   // 0: not worth a line.
   int score_of(const StoredEvent& event) const {
+    if (event.index == due_write_ && has_column(event.node) && follows_a_fact(event))
+      return kSubjectStatement;
     const auto request = requests_.find(event.index);
     if (request != requests_.end() && has_column(event.node) && has_column(event.peer))
       return request->second;
@@ -511,7 +525,7 @@ class Chooser {
     const bool message = event.kind == EventKind::kReceive;
     const bool at_once = message && led_there && cause->second <= kShortly;
     const int more = standing(event);
-    const bool stands_out = limits_.black_box ? more == kNeededFault : more > 0;
+    const bool stands_out = more == kNeededFault;
     if (repetitions_.contains(event.index) && !at_once && !stands_out) return 0;
     const int topic = topical(event);
     const int own = own_score(event, led_there || topic > 0 || more > 0);
@@ -521,7 +535,11 @@ class Chooser {
       const int score = own + causal / 2 + more + topic + nearness(event);
       return message && !stands_out && !requests_.empty() ? score / 2 : score;
     }
-    return own + std::max(causal, more) + topic + nearness(event);
+    const int score = own + std::max(causal, more) + topic + nearness(event);
+    // Where the failure has a key, most traffic and most writes are about other keys.
+    const bool is_routine = message || event.kind == EventKind::kDurable;
+    const bool is_aside = has_topic_ && is_routine && topic == 0 && !at_once && !stands_out;
+    return is_aside ? score / 2 : score;
   }
 
   // `matters`: it led there, or tells of the same.
@@ -534,12 +552,14 @@ class Chooser {
       case EventKind::kResume: return here ? 35 + of_witness(event) : 0;
       case EventKind::kFaultBegin: return fault_score(event, 60);
       case EventKind::kFaultEnd: return fault_score(event, 35);
-      case EventKind::kFault: return here ? 25 : 0;
+      case EventKind::kFault: return here && (matters || limits_.faults_are_needed) ? 25 : 0;
       case EventKind::kHeal: return 50;
       case EventKind::kOutside: return here ? 45 : 0;
       case EventKind::kAssumption: return 70;
       case EventKind::kProbe:
-        return here && !event.caption.empty() ? 30 + rarity(event.caption) : 0;
+        if (!here || event.caption.empty()) return 0;
+        return 30 + rarity(event.caption) +
+               (event.leads == true && follows_a_fact(event) ? kNewLeader : 0);
       case EventKind::kDrop:
         if (event.value == static_cast<uint64_t>(DropReason::kUnserved)) return 0;
         return here && has_column(event.peer) ? 30 : 0;
@@ -553,21 +573,23 @@ class Chooser {
       case EventKind::kDurable:
         if (event.content.empty() && tells_of_writes_) return 0;
         return !matters || !here ? 0 : event.content.empty() ? 5 : 40;
-      case EventKind::kReached: return matters && here ? 5 : 0;
+      case EventKind::kReached: return matters && here && limits_.has_probes ? 5 : 0;
       default: return 0;
     }
+  }
+
+  bool follows_a_fact(const StoredEvent& event) const {
+    return std::ranges::any_of(facts_, [&](const Fact& fact) { return fact.event < event.index; });
   }
 
   // What befell a node of which facts tell says more than any message, most of all between them.
   int of_witness(const StoredEvent& event) const {
     const auto told = [&](const Fact& fact) { return fact.node == event.node; };
-    const auto before = [&](const Fact& fact) { return fact.event < event.index; };
-    const bool follows_a_fact = std::any_of(facts_.begin(), facts_.end(), before);
-    if (std::any_of(facts_.begin(), facts_.end(), told)) return follows_a_fact ? 160 : 60;
+    if (std::any_of(facts_.begin(), facts_.end(), told)) return follows_a_fact(event) ? 160 : 60;
     // No fact names a real server, because only its clients record anything.
     const auto is_log = [](const StoredEvent& other) { return other.is_log; };
     const bool is_real = limits_.black_box && std::any_of(events_.begin(), events_.end(), is_log);
-    return is_real && follows_a_fact ? 160 : 0;
+    return is_real && follows_a_fact(event) ? 160 : 0;
   }
 
   // A crash or a pause speaks for itself; a fault that is still on says more than one that is over.
@@ -647,11 +669,12 @@ class Chooser {
   std::map<NodeId, int> weights_;
   std::map<std::string, uint64_t> topics_;  // and how many events name them
   std::set<NodeId> clients_;
-  std::map<std::string_view, EventIndex> last_heard_;
   std::map<EventIndex, int> requests_;  // the arrivals of find_requests(), and their scores
   // By the next fact, the node and the fault's name.
   std::map<std::tuple<uint64_t, NodeId, std::string_view>, std::vector<const StoredEvent*>> losses_;
   std::set<EventIndex> repetitions_;
+  EventIndex due_write_ = kNoEvent;
+  bool has_topic_ = false;        // some event names one of `topics_`
   bool tells_of_writes_ = false;  // the protocol says what is in them
   std::vector<Candidate> candidates_;
   Scene scene_;

@@ -61,6 +61,8 @@ struct SceneLimits {
   size_t servers = 0;  // the crashes of so many nodes count even if they also act as clients
   // At most 26 events that made the state. Each gets a lettered row, in addition to `rows`.
   std::vector<EventIndex> trail = {};
+  bool has_probes = true;  // a probe that the code has reached may get a row
+  std::string due = {};    // the answer that was due; the first write of its value gets a row
 };
 
 // `events` as EventLog gives them; `at` is where it was noticed, kNoEvent: at the end.

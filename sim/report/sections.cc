@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <sstream>
 
 #include "sim/core/join.h"
 #include "sim/fault/catalogue.h"
@@ -13,15 +14,6 @@
 namespace seedbed {
 namespace {
 
-CheckStatus status_behind(Verdict verdict) {
-  switch (verdict) {
-    case Verdict::kViolation: return CheckStatus::kViolation;
-    case Verdict::kExpectedWeakness: return CheckStatus::kExpectedWeakness;
-    case Verdict::kLiveness: return CheckStatus::kLiveness;
-    default: return CheckStatus::kInconclusive;
-  }
-}
-
 std::string program_of(const ReportInput& input) {
   return input.program.empty() ? "seedbed" : input.program;
 }
@@ -31,10 +23,6 @@ std::string arguments_of(const ReportInput& input) {
   const RunResult& result = input.result;
   return result.mutant.empty() ? result.scenario
                                : fmt::format("{} --mutant {}", result.scenario, result.mutant);
-}
-
-std::string run_command(const ReportInput& input, uint64_t seed) {
-  return fmt::format("{} run {} --seed {}", program_of(input), arguments_of(input), seed);
 }
 
 std::string hunt_command(const ReportInput& input) {
@@ -60,51 +48,24 @@ std::vector<NextStep> steps_after_pass(const ReportInput& input) {
   return steps;
 }
 
-// "--from 0.9s --to 1.3s --node n5": what happened shortly before it was noticed, and there.
-std::string around(const ReportInput& input) {
-  constexpr int64_t kTenth = 100'000'000;
-  const CheckResult* decided = deciding_check(input.result);
-  Time time = input.result.end;
-  NodeId node = kWorld;
-  if (decided != nullptr && !decided->facts.empty()) {
-    time = decided->facts.back().time;
-    node = decided->facts.back().node;
-  }
-  const int64_t end = (time - kStart).count() / kTenth + 1;
-  const int64_t begin = std::max<int64_t>(end - 4, 0);
-  std::string text =
-      fmt::format("--from {}.{}s --to {}.{}s", begin / 10, begin % 10, end / 10, end % 10);
-  if (node != kWorld) text += " --node " + node_name(input, node);
-  return text;
-}
-
-// What is written down first can be made small, and read.
 std::vector<NextStep> steps_after_failure(const ReportInput& input) {
-  const RunResult& result = input.result;
-  const bool cannot_shrink = result.verdict == Verdict::kInconclusive || !input.reproducible;
+  const std::string program = program_of(input);
+  const bool can_shrink = input.result.verdict != Verdict::kInconclusive && input.reproducible;
   const std::string trace = input.trace_path.empty() ? "run.seedtrace" : input.trace_path;
   const std::string record = input.record_path.empty() ? "run.repro" : input.record_path;
-  std::string flags;
-  std::vector<std::string> unsaved;
-  if (input.trace_path.empty()) {
-    flags += " --trace " + trace;
-    unsaved.emplace_back("the trace");
-  }
-  if (input.record_path.empty() && !cannot_shrink) {
-    flags += " --record " + record;
-    unsaved.emplace_back("a reproducer");
-  }
+  const std::string flags = (input.trace_path.empty() ? " --trace " + trace : "") +
+                            (input.record_path.empty() && can_shrink ? " --record " + record : "");
+  const std::string run = fmt::format("{} --seed {}", arguments_of(input), input.result.seed);
   std::vector<NextStep> steps;
-  if (!unsaved.empty()) {
-    steps.push_back(
-        {run_command(input, result.seed) + flags, "save " + join_with(unsaved, " and ")});
-  }
-  if (!cannot_shrink) {
-    steps.push_back({fmt::format("{} shrink {} --out small.repro", program_of(input), record),
+  if (can_shrink && !input.is_real)
+    steps.push_back({fmt::format("{} explain {}", program, run), "find out why it fails"});
+  if (!flags.empty())
+    steps.push_back({fmt::format("{} run {}{}", program, run, flags), "save the run"});
+  if (can_shrink) {
+    steps.push_back({fmt::format("{} shrink {} --out small.repro", program, record),
                      "remove what the failure does not need"});
   }
-  steps.push_back({fmt::format("{} show {} {}", program_of(input), trace, around(input)),
-                   "read the events before the failure"});
+  steps.push_back({fmt::format("{} show {}", program, trace), "read its events"});
   return steps;
 }
 
@@ -132,10 +93,10 @@ const CheckResult* deciding_check(const RunResult& result) {
     if (!result.reason_check.empty() && check.name == result.reason_check) return &check;
   }
   if (result.verdict != Verdict::kViolation && result.verdict != Verdict::kLiveness) return nullptr;
-  for (const CheckResult& check : result.checks) {
-    if (check.status == status_behind(result.verdict)) return &check;
-  }
-  return nullptr;
+  const CheckStatus status =
+      result.verdict == Verdict::kViolation ? CheckStatus::kViolation : CheckStatus::kLiveness;
+  const auto found = std::ranges::find(result.checks, status, &CheckResult::status);
+  return found == result.checks.end() ? nullptr : &*found;
 }
 
 std::string run_name(const RunResult& result) {
@@ -144,23 +105,32 @@ std::string run_name(const RunResult& result) {
   return name;
 }
 
-void qualifications(Page& page, const ProtocolSpec& protocol, const Tally& probes) {
+std::vector<std::string> qualifying_sentences(const ProtocolSpec& protocol, const Tally& probes) {
+  std::vector<std::string> sentences;
   for (const ProbeSpec& probe : protocol.probes) {
-    if (const auto sentence = qualification(probe, probes)) page.paragraph(2, *sentence);
+    if (const auto sentence = qualification(probe, probes)) sentences.push_back(*sentence);
   }
   constexpr size_t kMaxShownCrashes = 20;
   const std::vector<HiddenCrash> crashes = hidden_crashes_in(probes);
   for (size_t i = 0; i < std::min(crashes.size(), kMaxShownCrashes); ++i) {
     const HiddenCrash& crash = crashes[i];
-    page.paragraph(
-        2,
+    sentences.push_back(
         fmt::format("A restart policy hid this crash {}{}: {}.{}", count_text(crash.times, "time"),
                     crash.seed ? fmt::format(", first with seed {}", *crash.seed) : "",
                     plain(crash.identity), crash.lines.empty() ? "" : " Its last lines:"));
-    for (const std::string& line : crash.lines) page.paragraph(6, plain(line));
+    for (const std::string& line : crash.lines) sentences.back() += '\n' + plain(line);
   }
   if (crashes.size() > kMaxShownCrashes)
-    page.paragraph(2, fmt::format("The probes of --json list all {} crashes.", crashes.size()));
+    sentences.push_back(fmt::format("The probes of --json list all {} crashes.", crashes.size()));
+  return sentences;
+}
+
+void qualifications(Page& page, const ProtocolSpec& protocol, const Tally& probes) {
+  for (const std::string& sentence : qualifying_sentences(protocol, probes)) {
+    std::istringstream lines(sentence);
+    size_t indent = 2;
+    for (std::string line; std::getline(lines, line); indent = 6) page.paragraph(indent, line);
+  }
 }
 
 std::string cast(const ReportInput& input) {
@@ -196,9 +166,8 @@ std::string provenance(const ReportInput& input) {
 
 std::string tally_text(const Tally& tally) {
   std::string text;
-  for (const auto& [name, count] : tally) {
-    text += fmt::format("{}{} {}", text.empty() ? "" : ", ", name, count_text(count));
-  }
+  for (const auto& [name, count] : tally)
+    text += fmt::format("{}{} ({})", text.empty() ? "" : ", ", name, count_text(count));
   return text;
 }
 
@@ -213,6 +182,10 @@ void drawn_configuration(Page& page, const std::vector<std::string>& drawn) {
 
 void drawn_configuration(Page& page, const RunResult& result) {
   drawn_configuration(page, result.drawn);
+  omitted_operations(page, result);
+}
+
+void omitted_operations(Page& page, const RunResult& result) {
   const std::vector<std::string> omitted = omitted_operations_in(result.gap_signs);
   if (!omitted.empty()) page.item("omitted", join_with(omitted, ", "));
 }
@@ -250,7 +223,7 @@ void written_files(Page& page, const ReportInput& input) {
 std::vector<std::string> tally_entries(const Tally& tally) {
   std::vector<std::string> texts;
   for (const auto& [name, count] : tally) {
-    if (count > 0) texts.push_back(fmt::format("{}{}{}", name, kHardBlank, count_text(count)));
+    if (count > 0) texts.push_back(fmt::format("{}{}({})", name, kHardBlank, count_text(count)));
   }
   return texts;
 }
@@ -258,12 +231,6 @@ std::vector<std::string> tally_entries(const Tally& tally) {
 void next_steps(Page& page, const ReportInput& input) {
   if (!input.reproduce.empty()) {
     page.verbatim(input.reproducible ? "reproduce:" : "try again:", input.reproduce);
-  }
-  const Verdict verdict = input.result.verdict;
-  const bool failed = verdict != Verdict::kPass && verdict != Verdict::kInconclusive;
-  if (failed && input.next.empty() && input.reproducible && !input.is_real) {
-    page.verbatim("why:", fmt::format("{} explain {} --seed {}", program_of(input),
-                                      arguments_of(input), input.result.seed));
   }
   next_steps(page, input.next.empty() ? usual_steps(input) : input.next);
 }

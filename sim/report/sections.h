@@ -26,7 +26,7 @@ std::string extent(const ReportInput& input);
 std::string operations_text(const OperationCounts& counts);
 // "raft, revision a1b2c3d, trace hash 0x00c0ffee00c0ffee".
 std::string provenance(const ReportInput& input);
-// "crash 3, message_loss 17".
+// "crash (3), message_loss (17)".
 std::string tally_text(const Tally& tally);
 // "n3"; "node 7" if it has no name.
 std::string node_name(const ReportInput& input, NodeId node);
@@ -35,6 +35,7 @@ std::string node_name(const ReportInput& input, NodeId node);
 void drawn_configuration(Page& page, const std::vector<std::string>& drawn);
 // Also names the operations that a varied workload has left out.
 void drawn_configuration(Page& page, const RunResult& result);
+void omitted_operations(Page& page, const RunResult& result);
 
 // A line of a script for a reader: "crash  n2  from 1.06s for 0.001s". It has the names of faults
 // and messages in place of sites and types, and lacks the id of the fault.
@@ -43,8 +44,7 @@ std::string schedule_text(std::string_view line);
 // Which files there are of the run now.
 void written_files(Page& page, const ReportInput& input);
 
-// "crash 3", "message_loss 17": what happened, in lines whose breaks never part a name from its
-// count.
+// "crash (3)", "message_loss (17)": what happened. No break of a line parts a name from its count.
 std::vector<std::string> tally_entries(const Tally& tally);
 
 // What to type next, the caller's or the usual steps.
@@ -52,7 +52,9 @@ void next_steps(Page& page, const ReportInput& input);
 // These; each command on a line of its own, never broken.
 void next_steps(Page& page, const std::vector<NextStep>& steps);
 
-// What those of the reached probes mean that qualify a verdict, a paragraph each.
+// What those of the reached probes mean that qualify a verdict, a paragraph each. A sentence may be
+// followed by lines of a program's output.
+std::vector<std::string> qualifying_sentences(const ProtocolSpec& protocol, const Tally& probes);
 void qualifications(Page& page, const ProtocolSpec& protocol, const Tally& probes);
 
 }  // namespace seedbed

@@ -78,7 +78,7 @@ class WaitAnalysis {
     for (const StoredEvent& event : input.events) follow(event);
   }
 
-  std::vector<std::string> waits_of(NodeId node) {
+  std::vector<std::string> waits_of(NodeId node, bool& idle) {
     const Activity& server = nodes_[node];
     if (server.down)
       return {server.outside.empty() ? "a restart" : "nothing: it is down permanently"};
@@ -96,7 +96,7 @@ class WaitAnalysis {
     }
     add_unanswered(server, waits);
     add_repeated(server, waits);
-    const bool idle = waits.empty();
+    idle = waits.empty();
     if (idle) waits.push_back(idle_text(server));
     add_owed(server, waits);
     if (idle && server.last_said != nullptr) {
@@ -297,9 +297,8 @@ std::vector<ServerWaits> waits_of_servers(const ReportInput& input) {
   WaitAnalysis analysis(input);
   std::vector<ServerWaits> servers;
   for (Doings& doings : doings_of_servers(input)) {
-    servers.push_back({.node = doings.node,
-                       .state = std::move(doings.state),
-                       .waits = analysis.waits_of(doings.node)});
+    ServerWaits& server = servers.emplace_back(ServerWaits{doings.node, std::move(doings.state)});
+    server.waits = analysis.waits_of(doings.node, server.is_idle);
   }
   return servers;
 }

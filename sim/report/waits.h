@@ -18,6 +18,7 @@ struct ServerWaits {
   // Never empty. The most certain comes first: a restart, the disk, answers that do not come, and
   // then messages that are repeated although they are answered.
   std::vector<std::string> waits;
+  bool is_idle = false;  // it has no open request
 };
 
 // True if the run failed to make progress, whether or not that is excused.

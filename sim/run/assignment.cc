@@ -24,14 +24,6 @@ using google::protobuf::FieldDescriptor;
 using google::protobuf::Message;
 using google::protobuf::TextFormat;
 
-std::vector<std::string> field_names(const Message& message) {
-  std::vector<std::string> names;
-  for (int i = 0; i < message.GetDescriptor()->field_count(); ++i) {
-    names.emplace_back(message.GetDescriptor()->field(i)->name());
-  }
-  return names;
-}
-
 // One step of a field path: "dose[1]", or "dose[crash]" for the first of that fault.
 struct PathStep {
   std::string name;
@@ -60,8 +52,8 @@ PathStep parse_step(std::string_view text) {
 const FieldDescriptor& field_of(const Message& message, const PathStep& step) {
   const FieldDescriptor* field = message.GetDescriptor()->FindFieldByName(step.name);
   if (field == nullptr) {
-    throw ConfigError(
-        unknown_name("field", step.name, field_names(message), "see docs/reference/scenarios.md"));
+    throw ConfigError(unknown_name("field", step.name, field_paths(*message.GetDescriptor()),
+                                   "see docs/reference/scenarios.md"));
   }
   return *field;
 }
@@ -219,6 +211,18 @@ void visit_field(Scenario& scenario, std::string_view path, const VisitField& vi
 }
 
 }  // namespace
+
+std::vector<std::string> field_paths(const google::protobuf::Descriptor& type) {
+  std::vector<std::string> paths;
+  for (int i = 0; i < type.field_count(); ++i) paths.emplace_back(type.field(i)->name());
+  for (int i = 0; i < type.field_count(); ++i) {
+    const google::protobuf::Descriptor* const part = type.field(i)->message_type();
+    for (int j = 0; part != nullptr && !type.field(i)->is_repeated() && j < part->field_count();
+         ++j)
+      paths.push_back(fmt::format("{}.{}", paths[i], part->field(j)->name()));
+  }
+  return paths;
+}
 
 Assignment split_assignment(std::string_view text) {
   const size_t equals = text.find('=');

@@ -18,6 +18,9 @@ struct Assignment {
 // Splits "PATH=VALUE". The result points into `text`. Throws ConfigError.
 Assignment split_assignment(std::string_view text);
 
+// The names of the fields of `type`, and then "workload.keys" and the like for those of its parts.
+std::vector<std::string> field_paths(const google::protobuf::Descriptor& type);
+
 // A copy that does not share its options with the original.
 Scenario deep_copy(const Scenario& scenario);
 

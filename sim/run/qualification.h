@@ -12,7 +12,7 @@
 namespace seedbed {
 
 // The meaning of `probe`, if it qualifies verdicts and is among those `reached`. A probe may be
-// counted for each of its details apart, as "PROBE: DETAIL". These follow with their counts.
+// counted for each of its details apart, as "PROBE: DETAIL". These follow, with their counts.
 inline std::optional<std::string> qualification(
     const ProbeSpec& probe, const std::vector<std::pair<std::string, uint64_t>>& reached) {
   std::optional<std::string> sentence;
@@ -22,8 +22,8 @@ inline std::optional<std::string> qualification(
     if (!probe.qualifies_verdict || count == 0 || (!has_detail && name != probe.name)) continue;
     sentence = sentence ? *sentence + "," : probe.meaning;
     if (!has_detail) continue;
-    *sentence += " " + name.substr(prefix.size()) + " (" + std::to_string(count) +
-                 (count == 1 ? " time)" : " times)");
+    *sentence += " " + name.substr(prefix.size());
+    if (count > 1) *sentence += " (" + std::to_string(count) + " times)";
   }
   return sentence;
 }

@@ -7,7 +7,7 @@
 
 namespace seedbed {
 
-// The name with the smallest edit distance, if it is near enough to be meant; else empty.
+// A synonym, or else a name that is near enough to be meant; else empty.
 std::string nearest(std::string_view wanted, const std::vector<std::string>& names);
 
 // "unknown fault 'crsh'; did you mean 'crash'? (seedbed list faults)"

@@ -17,6 +17,7 @@
 #include "sim/core/check.h"
 #include "sim/core/host/out_of_memory.h"
 #include "sim/core/host/shortage.h"
+#include "sim/core/join.h"
 #include "sim/driver/files/output_file.h"
 #include "sim/explore/last_words.h"
 #include "sim/history/printable.h"
@@ -36,6 +37,7 @@
 #include "tools/cli/init/init.h"
 #include "tools/cli/play/verb.h"
 #include "tools/cli/run/explain.h"
+#include "tools/cli/slips/meant_command.h"
 #include "tools/cli/test/verb.h"
 
 namespace seedbed {
@@ -161,6 +163,19 @@ class CommandLine {
       arguments_.erase(arguments_.begin());
       if (arguments_.empty() || !arguments_.back().starts_with('-')) arguments_.push_back("--help");
     }
+    if (arguments_.front() == "version") arguments_.front() = "--version";
+    const std::vector<std::string> typed = arguments_;
+    try {
+      return parse_and_execute(relaunch);
+    } catch (const ConfigError& error) {
+      const std::string message = with_meant_command(error.what(), typed);
+      if (message.empty()) throw;
+      throw ConfigError(message);
+    }
+  }
+
+ private:
+  int parse_and_execute(Relaunch& relaunch) {
     require_known_verb();
     const bool is_exec = arguments_.front() == "exec";
     if (is_exec) exec_command_ = take_exec_command(arguments_, app_);
@@ -185,7 +200,27 @@ class CommandLine {
     }
   }
 
- private:
+  // `refusal` with the command that was meant. Empty if there is none, or if it is wrong too.
+  std::string with_meant_command(std::string refusal, const std::vector<std::string>& typed) {
+    const std::optional<MeantCommand> meant = meant_command(typed, app_, context_);
+    if (!meant) return "";
+    std::vector<std::string> words = meant->arguments;
+    std::string command = context_.program.name;
+    for (const std::string& word : words) command += ' ' + shell_word(word);
+    try {
+      if (words.front() == "exec") take_exec_command(words, app_);
+      app_.parse(std::vector<std::string>(words.rbegin(), words.rend()));
+    } catch (const CLI::Success&) {  // NOLINT(bugprone-empty-catch): --help is a command too
+    } catch (const CLI::ParseError&) {
+      return "";
+    }
+    if (!meant->reason.empty()) refusal = meant->reason;
+    // The command replaces the pointer to the help.
+    if (refusal.ends_with(')'))
+      refusal.resize(std::min(refusal.rfind(" (" + context_.program.name), refusal.size()));
+    return fmt::format("{} (try: {})", refusal.substr(0, refusal.find("; did you mean")), command);
+  }
+
   // The help lists the verbs in this order. A new verb inherits the present group of `app_`.
   void add_verbs() {
     const auto add = [&](auto... adders) { (adders(app_, context_, &chosen_), ...); };
@@ -221,20 +256,36 @@ class CommandLine {
 
   // CLI11's message on one line, with the nearest option, and where to read more.
   std::string explain(const CLI::ParseError& error) const {
-    const auto verbs = app_.get_subcommands();
-    const CLI::App& asked = verbs.empty() ? app_ : *verbs.front();
-    const std::string help = fmt::format("{}{}{} --help", context_.program.name,
-                                         verbs.empty() ? "" : " ", asked.get_name());
-    const std::string command = verbs.empty() ? context_.program.name + " --help" : help;
-    for (const std::string& extra : asked.remaining()) {
+    const CLI::App* asked = &app_;
+    std::string command = context_.program.name;
+    while (!asked->get_subcommands().empty()) {
+      asked = asked->get_subcommands().front();
+      command += ' ' + asked->get_name();
+    }
+    command += " --help";
+    const std::string example = asked == &app_ ? "" : nearest_example(arguments_, *asked);
+    const std::string advice = example.empty() ? command
+                                               : fmt::format("{}; for example: {}{}", command,
+                                                             context_.program.name, example);
+    for (const std::string& extra : app_.remaining(/*recurse=*/true)) {
       if (!extra.starts_with("-")) {
-        return fmt::format("'{}' is one argument too many ({})", extra, command);
+        return fmt::format("'{}' is one argument too many ({})", extra, advice);
       }
-      return unknown_name("option", extra.substr(0, extra.find('=')), option_names(asked), command);
+      constexpr size_t kMaxListedOptions = 12;
+      const std::string name = extra.substr(0, extra.find('='));
+      const std::vector<std::string> all = option_names(*asked);
+      return unknown_name("option", name, options_like(name, *asked),
+                          all.size() > kMaxListedOptions
+                              ? advice
+                              : fmt::format("{}; it takes {}", command, join_with(all, ", ")));
     }
     std::string text = error.what();
     std::replace(text.begin(), text.end(), '\n', ' ');
-    return fmt::format("{} ({})", text, command);
+    for (const CLI::Option* option : asked->get_options()) {
+      if (option->get_positional() && text == option->get_name() + " is required")
+        text += ": " + option->get_description();
+    }
+    return fmt::format("{} ({})", text, advice);
   }
 
   std::vector<std::string> arguments_;
@@ -313,8 +364,9 @@ CLI::App& add_verb(CLI::App& app, const std::string& name, const std::string& wh
 }
 
 void add_details_flag(CLI::App& verb, bool& details) {
-  verb.add_flag("--details", details,
-                "Also show the timeline, what each check examined, and the probes");
+  verb.add_flag(
+      "--details", details,
+      "Show all the evidence: traffic, logs, the whole diagram, probes and drawn settings");
 }
 
 std::string if_runs_programs(const Context& context, const std::string& text) {

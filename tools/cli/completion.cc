@@ -90,23 +90,6 @@ Words column(std::string_view catalogue_name, const std::string& name, const Con
   return values;
 }
 
-// The possible values of `option`. Empty for free-form values such as files and numbers.
-Words values_of(const std::string& option, const Words& typed, const Context& context) {
-  if (option == "--mutant") return mutants(typed, context);
-  if (option == "--lang") return project_languages(context);
-  if (option == "--measure") return metric_kinds();
-  if (option == "--format") return column("formats", "format", context);
-  if (option == "--to") {
-    Words formats = column("formats", "format", context);
-    for (const RunFormat& format : run_formats()) formats.emplace_back(format.name);
-    return formats;
-  }
-  if (option == "--debug-at" || option == "--past-of") return {"failure"};
-  if (option == "--consistency") return column("levels", "level", context);
-  if (option == "--model") return column("models", "model", context);
-  return {};
-}
-
 Words arguments_of(const std::string& verb, size_t position, const CLI::App& app,
                    const Context& context) {
   if (verb == "run" || verb == "hunt" || verb == "test" || verb == "compare")
@@ -183,6 +166,29 @@ Words option_names(const CLI::App& verb) {
     for (const std::string& name : option->get_lnames()) names.push_back("--" + name);
   }
   return names;
+}
+
+Words values_of(const std::string& option, const Words& typed, const Context& context) {
+  if (option == "--mutant") return mutants(typed, context);
+  if (option == "--lang") return project_languages(context);
+  if (option == "--template") return {"application", "server", "store", "skill"};
+  if (option == "--explorer")
+    return {"uniform", "dense", "pct", "pos", "branch", "crash-points", "mutate", "auto"};
+  if (option == "--measure") return metric_kinds();
+  if (option == "--format") return column("formats", "format", context);
+  if (option == "--to") {
+    Words formats = column("formats", "format", context);
+    for (const RunFormat& format : run_formats()) formats.emplace_back(format.name);
+    return formats;
+  }
+  if (option == "--debug-at" || option == "--past-of") return {"failure"};
+  if (option == "--consistency") {
+    Words promises = column("levels", "level", context);
+    promises.insert(promises.begin(), {"linearizable", "sequential", "staleness"});
+    return promises;
+  }
+  if (option == "--model") return column("models", "model", context);
+  return {};
 }
 
 int complete(const Words& words, const CLI::App& app, const Context& context) {

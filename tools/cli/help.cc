@@ -19,7 +19,7 @@ constexpr size_t kVerbHelpColumn = 14;
 
 // Makes the spaces in commands, within parentheses or backquotes, non-breaking.
 std::string with_whole_commands(std::string text, std::string_view program) {
-  for (const auto& [open, close] : {std::pair('(', ')'), {'`', '`'}}) {
+  for (const auto& [open, close] : {std::pair("(", ')'), {"(try: ", ')'}, {"`", '`'}}) {
     const std::string begin = fmt::format("{}{} ", open, program);
     for (size_t at = text.find(begin); at != std::string::npos; at = text.find(begin, at + 1)) {
       const size_t end = std::min(text.find(close, at + 1), text.size());

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <array>
 #include <memory>
+#include <utility>
 
 #include "sim/core/check.h"
 #include "sim/core/join.h"
@@ -11,6 +12,7 @@
 #include "sim/guest/catalogue/catalogue.h"
 #include "sim/report/text.h"
 #include "sim/run/suggest.h"
+#include "sim/run/synonyms.h"
 #include "tools/cli/catalogue.h"
 #include "tools/cli/common/partial_program.h"
 #include "tools/cli/common/verb.h"
@@ -182,6 +184,25 @@ void require_listed_protocols(const ListArguments& arguments, const Context& con
     require_linked(kAllProtocols, context.program);
 }
 
+// "list bugs" is "list mutants", and "list raft" is "list scenarios raft".
+ListArguments in_names_of_lists(ListArguments arguments, const Context& context) {
+  std::vector<std::string> names = catalogue_names();
+  names.emplace_back(kFindings);
+  const auto name_of_list = [&](const std::string& word) {
+    return std::ranges::count(names, word) > 0 ? word : synonym_among(word, names);
+  };
+  if (arguments.what.empty()) return arguments;
+  if (const std::string name = name_of_list(arguments.what); !name.empty()) {
+    arguments.what = name;
+  } else if (!context.scenario_files(arguments.directory).of_system(arguments.what).empty()) {
+    const std::string list =
+        arguments.filter.empty() ? "scenarios" : name_of_list(arguments.filter);
+    if (!list.empty()) arguments.filter = std::exchange(arguments.what, list);
+    if (arguments.what == "scenarios" && !arguments.filter.ends_with('/')) arguments.filter += '/';
+  }
+  return arguments;
+}
+
 int list(const ListArguments& arguments, const Context& context) {
   require_listed_protocols(arguments, context);
   if (arguments.what.empty()) return list_everything(arguments, context);
@@ -216,7 +237,8 @@ void add_list(CLI::App& app, const Context& context, Command* chosen) {
                "  seedbed list faults --json");
   verb.add_option(
       "WHAT", arguments->what,
-      fmt::format("One of {}, syscalls and findings. Mutants are planted bugs, levels are "
+      fmt::format("One of {}, syscalls and findings. Protocols are also called systems, and "
+                  "mutants bugs. Levels are "
                   "isolation levels, and findings are the failures of earlier hunts [an overview]",
                   join_with(catalogue_names(), ", ")));
   verb.add_option("FILTER", arguments->filter,
@@ -227,7 +249,9 @@ void add_list(CLI::App& app, const Context& context, Command* chosen) {
                   "Read the findings from this store [the default store of hunt]")
       ->type_name("FILE");
   verb.add_flag("--json", arguments->json, "Print the list as a JSON array of objects");
-  verb.callback([=, &context] { *chosen = [=, &context] { return list(*arguments, context); }; });
+  verb.callback([=, &context] {
+    *chosen = [=, &context] { return list(in_names_of_lists(*arguments, context), context); };
+  });
 }
 
 }  // namespace seedbed

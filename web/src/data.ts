@@ -32,7 +32,10 @@ export interface Verdict {
   decided?: Fact;
   facts?: Fact[];
   checks?: Check[];
-  schedule?: string[];
+  /** What was seen and what was due, in the words of the terminal's report. */
+  answers?: { label: string; text: string; output: string }[];
+  /** The faults and operations that led to the failure, as lines of text. */
+  causes?: string;
   details?: Record<string, string>;
 }
 

@@ -35,7 +35,7 @@ test("a stale read shows the operations that contradict each other", async () =>
     assert.match(await textOf(page, "tr[aria-current=true]"), /Köln/);
     const views = await visitViews(page);
     assert.deepEqual(Object.keys(views), ["Verdict", "Operations", "Latency"]);
-    assert.match(views.Verdict, /could have been told/);
+    assert.match(views.Verdict, /should be +read\(\) by c3 returned "Köln"/);
   });
 });
 

@@ -15,6 +15,7 @@ namespace seedbed {
 
 class HostView;
 class RealDeadline;
+class RunStatus;
 class StderrTap;
 struct Inspection;
 
@@ -42,6 +43,7 @@ struct ProgramInputs {
   Inspection* inspection = nullptr;
   StderrTap* stderr_tap = nullptr;
   RealDeadline* deadline = nullptr;
+  RunStatus* status = nullptr;
 };
 
 inline constinit const ProgramInputs kDefaultProgramInputs;

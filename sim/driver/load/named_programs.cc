@@ -84,6 +84,9 @@ std::string complaint_about_program(const CommandOfRole& named) {
   // A placeholder in the name of the program is known only on the node.
   if (words.front().find('{') != std::string::npos) return "";
   if (executable_of(named, words.front()) != words.front()) return "";
+  if (words.front().find(' ') != std::string::npos)
+    return fmt::format("there is no program '{}': leave out the quotes around the command",
+                       words.front());
   const bool is_a_file =
       words.front().find('/') != std::string::npos &&
       S_ISREG(host_view().mode_of(std::filesystem::path(named.command.directory) / words.front()));

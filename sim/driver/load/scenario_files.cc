@@ -69,27 +69,49 @@ ScenarioFile ScenarioFiles::find(const std::string& wanted) const {
       }
     }
   }
+  // As Docker Compose looks for them.
+  for (const char* name :
+       {"compose.yaml", "compose.yml", "docker-compose.yaml", "docker-compose.yml"}) {
+    const fs::path path = (fs::path(wanted) / name).lexically_normal();
+    if (!wanted.empty() && is_file(path))
+      return {.name = path.string(), .path = fs::absolute(path)};
+  }
   unknown(wanted);
 }
 
-void ScenarioFiles::unknown(const std::string& wanted) const {
-  const std::string system = wanted.ends_with('/') ? wanted : wanted + '/';
+std::vector<std::string> ScenarioFiles::of_system(const std::string& system) const {
+  const std::string prefix = system.ends_with('/') ? system : system + '/';
   std::vector<std::string> names;
-  std::vector<std::string> of_system;
   for (const ScenarioFile& file : all()) {
-    names.push_back(file.name);
-    if (file.name.starts_with(system)) of_system.push_back(file.name);
+    if (file.name.starts_with(prefix)) names.push_back(file.name);
   }
-  if (!of_system.empty()) {
+  std::stable_partition(names.begin(), names.end(), [](const std::string& name) {
+    return name.ends_with("/calm") || name.ends_with("/crashes") || name.ends_with("/everything");
+  });
+  return names;
+}
+
+void ScenarioFiles::unknown(const std::string& wanted) const {
+  constexpr size_t kMaxNamedScenarios = 3;
+  if (std::vector<std::string> own = of_system(wanted); !own.empty()) {
+    own.resize(std::min(own.size(), kMaxNamedScenarios));
     throw ConfigError(fmt::format(
-        "name one of the scenarios of '{}': {}. `seedbed list scenarios {}` describes them", wanted,
-        join_with(of_system, ", "), system));
+        "name one of the scenarios of '{}', such as {} (seedbed list scenarios {})", wanted,
+        join_with(own, ", "), own.front().substr(0, wanted.find_last_not_of('/') + 1)));
   }
   std::error_code ignored;
   if (fs::is_directory(wanted, ignored)) {
-    throw ConfigError(
-        fmt::format("{}: a directory, not a scenario; name one of its files", wanted));
+    std::set<std::string> files;
+    for (const fs::directory_entry& entry : fs::directory_iterator(wanted, ignored)) {
+      if (has_scenario_suffix(entry.path().string())) files.insert(entry.path().string());
+    }
+    throw ConfigError(fmt::format(
+        "{}: a directory, not a scenario; {}", wanted,
+        files.empty() ? "it has no Compose file and no " + std::string(kScenarioSuffix) + " file"
+                      : "name one of its files: " + join_first(files, kMaxNamedScenarios)));
   }
+  std::vector<std::string> names;
+  for (const ScenarioFile& file : all()) names.push_back(file.name);
   if (looks_like_a_path(wanted)) {
     throw ConfigError(fmt::format("{}: there is no such file (seedbed list scenarios)", wanted));
   }

@@ -32,11 +32,14 @@ class ScenarioFiles {
   // In the order in which they are searched. Those that do not exist are skipped.
   explicit ScenarioFiles(const std::vector<ScenarioDirectory>& directories);
 
-  // Throws ConfigError, with the nearest name, if there is no such file.
+  // A folder stands for its Compose file. Throws ConfigError, with the nearest name, if there is no
+  // such file.
   ScenarioFile find(const std::string& wanted) const;
 
   // Every scenario that can be asked for by name, by name.
   std::vector<ScenarioFile> all() const;
+  // The names below `system`. Those that suit a beginner come first.
+  std::vector<std::string> of_system(const std::string& system) const;
 
  private:
   [[noreturn]] void unknown(const std::string& wanted) const;

@@ -18,6 +18,7 @@
 #include "sim/explore/campaign/worker.h"
 #include "sim/explore/controls/calm_run.h"
 #include "sim/explore/controls/control_runs.h"
+#include "sim/explore/explorers/explorer.h"
 #include "sim/run/gaps/gaps.h"
 #include "sim/run/roles/program_roles.h"
 
@@ -33,12 +34,7 @@ constexpr std::array kWorkOfControl{"the calm run", "the control that puts all d
 // The worker's side. A request is a scenario's position and a control. The worker sends an empty
 // message before each run, and then the record.
 void serve_controls(const CampaignOptions& options, const MessageSocket& parent) {
-  // As in the workers of a campaign, what the programs print goes nowhere.
-  if (const int nowhere = open("/dev/null", O_WRONLY | O_CLOEXEC); nowhere >= 0) {
-    dup2(nowhere, STDOUT_FILENO);
-    dup2(nowhere, STDERR_FILENO);
-    close(nowhere);
-  }
+  discard_output();  // as in the workers of a campaign
   const auto before_run = [&] { parent.send(""); };
   Runner runner;
   std::optional<ControlRuns> runs;  // with the snapshot of one scenario

@@ -56,6 +56,8 @@ struct ShrinkOptions {
   size_t workers = 0;
   // Whether `budget` is processor time for each worker, instead of elapsed time.
   bool counts_processor_time = false;
+  // If not 0: ends after so many runs, which like `events` does not depend on the machine.
+  uint64_t runs = 0;
 };
 
 struct SnapshotUse {

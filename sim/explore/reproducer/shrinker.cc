@@ -223,7 +223,7 @@ void Shrinker::find_nearest_pass() {
   for (int line = 0; line < lines; ++line) {
     // It is worth a quarter more of what was granted. Runs of programs end at the deadline.
     const bool late = spent() >= options_.budget + options_.budget / 4;
-    if (late || out_of_events(options_.events * 5 / 4)) break;
+    if (late || has_spent_quarters(5)) break;
     std::vector<explore::ShrinkTrial> trials;
     for (int next = line; next < lines && trials.size() < lookahead(); ++next)
       remove_lines(*trials.emplace_back(observed_trial(best_)).mutable_script(), next, 1);

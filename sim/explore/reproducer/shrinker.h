@@ -48,7 +48,7 @@ class Shrinker {
   const SnapshotUse& snapshots() const { return snapshots_; }
   std::chrono::nanoseconds spent() const { return clock_.spent(pool_ ? pool_->busy() : 1); }
   bool is_interrupted() const { return options_.interrupted && options_.interrupted(); }
-  bool out_of_time() const { return must_stop() || out_of_events(options_.events); }
+  bool out_of_time() const { return must_stop() || has_spent_quarters(4); }
   // The turns of clients that are programs stay where they are when others are removed. Another
   // seed would move them all, so none is tried.
   bool takes_turns() const;
@@ -58,7 +58,11 @@ class Shrinker {
   using Outcome = std::optional<explore::ShrinkOutcome>;  // nothing if the run was cut off
 
   bool must_stop() const;
-  bool out_of_events(uint64_t most) const { return options_.events > 0 && events_ >= most; }
+  // Of the budgets of events and of runs.
+  bool has_spent_quarters(uint64_t quarters) const {
+    return (options_.events > 0 && events_ >= options_.events * quarters / 4) ||
+           (options_.runs > 0 && runs_ >= options_.runs * quarters / 4);
+  }
   explore::ShrinkTrial observed_trial(const Reproducer& candidate) const;
   // Runs the first of `trials`. The others may be needed next.
   Outcome run(const std::vector<explore::ShrinkTrial>& trials);

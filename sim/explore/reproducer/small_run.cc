@@ -1,31 +1,22 @@
 #include "sim/explore/reproducer/small_run.h"
 
-#include <sys/fcntl.h>
-#include <unistd.h>
-
 #include <algorithm>
 #include <chrono>
-#include <csignal>
-#include <exception>
+#include <functional>
 #include <span>
 #include <string>
 
-#include "sim/explore/child.h"
 #include "sim/explore/reproducer/shrink.h"
+#include "sim/explore/reproducer/shrink_clock.h"
+#include "sim/explore/worker_process.h"
 #include "sim/run/plan/subject.h"
 
 namespace seedbed {
 namespace {
 
-constexpr unsigned kSecondsToDeath = 30;
-
-// Discards what the code under test prints in the shrinker's trial runs.
-void be_quiet() {
-  const int nowhere = open("/dev/null", O_WRONLY | O_CLOEXEC);
-  if (nowhere < 0) return;
-  dup2(nowhere, STDOUT_FILENO);
-  dup2(nowhere, STDERR_FILENO);
-}
+// The search ends after a number of runs, so that a busy machine finds the same small run.
+constexpr uint64_t kRunsOfBuiltInSearch = 2000;
+constexpr uint64_t kRunsOfProgramSearch = 150;
 
 // The simulated time limit for trial runs: a run that fails much later explains less than the
 // original. There is no limit for a liveness failure, which shows only at the end.
@@ -40,37 +31,59 @@ std::optional<Time> patience_with(const RunResult& result) {
   return noticed + (noticed - kStart) / 2 + 300ms;
 }
 
-std::string search(const Scenario& scenario, uint64_t seed, const RunResult& result,
-                   uint64_t events) {
-  std::signal(SIGALRM, SIG_DFL);
-  alarm(kSecondsToDeath);
-  be_quiet();
-  Runner runner;
-  const Reproducer whole = record(runner, scenario, seed, "");
-  if (whole.trace_hash != result.trace_hash) return "";
-  const Shrunk shrunk = shrink(runner, whole,
-                               {.budget = subject_of(scenario).small_run_time,
-                                .events = events,
-                                .patience = patience_with(result),
-                                .workers = 1});
-  return shrunk.failure.empty() && shrunk.runs > 0 ? to_text(shrunk.best) : "";
+// `whole` gives the failing run as a reproducer. It is called in the child.
+std::optional<Reproducer> search(const Scenario& scenario, const RunResult& result, uint64_t events,
+                                 const std::function<Reproducer(Runner&)>& whole) {
+  const TestSubject& subject = subject_of(scenario);
+  if (is_too_slow_for_small_run(scenario, 1ns)) return std::nullopt;
+  const auto work = [&](const MessageSocket& parent) {
+    discard_output();
+    Runner runner;
+    const std::chrono::nanoseconds before = own_tree_processor_time();
+    const Reproducer original = whole(runner);
+    if (original.trace_hash != result.trace_hash ||
+        is_too_slow_for_small_run(scenario, own_tree_processor_time() - before))
+      return;
+    const Shrunk shrunk =
+        shrink(runner, original,
+               {.budget = subject.small_run_time,
+                .events = events,
+                .patience = patience_with(result),
+                .workers = 1,
+                .counts_processor_time = true,
+                .runs = subject.has_slow_runs ? kRunsOfProgramSearch : kRunsOfBuiltInSearch});
+    if (shrunk.failure.empty() && shrunk.runs > 0) parent.send(to_text(shrunk.best));
+  };
+  // A trial of a built-in system has no limit of its own.
+  ShrinkClock clock(/*counts_processor_time=*/true);
+  const std::string text =
+      last_message_of(work, [&] { return clock.spent() > 2 * subject.small_run_time; });
+  if (text.empty()) return std::nullopt;
+  Reproducer small = parse_reproducer(text, "the small run", std::span(scenario.protocol, 1));
+  small.scenario.inputs = scenario.inputs;
+  return small;
 }
 
 }  // namespace
 
 bool is_too_slow_for_small_run(const Scenario& scenario, std::chrono::nanoseconds one_run) {
-  constexpr int kFewestUsefulRuns = 3;
+  constexpr int kFewestUsefulRuns = 10;
   const TestSubject& subject = subject_of(scenario);
   return subject.is_users_code && one_run * kFewestUsefulRuns > subject.small_run_time;
 }
 
 std::optional<Reproducer> find_small_run(const Scenario& scenario, uint64_t seed,
                                          const RunResult& result, uint64_t events) {
-  const std::string text = in_child([&] { return search(scenario, seed, result, events); });
-  if (text.empty()) return std::nullopt;
-  Reproducer small = parse_reproducer(text, "the small run", std::span(scenario.protocol, 1));
-  small.scenario.inputs = scenario.inputs;
-  return small;
+  return search(scenario, result, events,
+                [&](Runner& runner) { return record(runner, scenario, seed, ""); });
+}
+
+std::optional<Reproducer> find_small_run(const Reproducer& whole, const RunResult& result) {
+  return search(whole.scenario, result, kSmallRunEvents, [&](Runner& runner) {
+    Reproducer present = whole;
+    note_result(present, replay(runner, whole), "");
+    return present;
+  });
 }
 
 }  // namespace seedbed

@@ -13,15 +13,17 @@
 
 namespace seedbed {
 
-// The default event budget: one or two seconds of processor time.
+// The search ends after a fixed number of runs, or after this many events in all of them.
 inline constexpr uint64_t kSmallRunEvents = 1'000'000;
 
-// True if the search would run out of time before it could remove anything.
+// True if the search would run out of processor time before it could remove anything.
 bool is_too_slow_for_small_run(const Scenario& scenario, std::chrono::nanoseconds one_run);
 
 // Blocks. Returns nullopt if the run cannot be reproduced or cannot be shrunk.
 std::optional<Reproducer> find_small_run(const Scenario& scenario, uint64_t seed,
                                          const RunResult& result,
                                          uint64_t events = kSmallRunEvents);
+// The same for a run that follows a script.
+std::optional<Reproducer> find_small_run(const Reproducer& whole, const RunResult& result);
 
 }  // namespace seedbed

@@ -10,6 +10,7 @@
 #include "sim/core/guard.h"
 #include "sim/fault/catalogue.h"
 #include "sim/programs/node/inspector.h"
+#include "sim/programs/node/status_writer.h"
 #include "sim/programs/node/supervision.h"
 #include "sim/run/roles/start_date.h"
 
@@ -49,6 +50,10 @@ SharedRun::SharedRun(Scheduler* scheduler, const Setup& setup, NodeOptions node_
   looks->extend_run(*scheduler);
   if (ProgramScope::inputs().inspection != nullptr && options.data)
     inspector = std::make_shared<Inspector>(*scheduler, setup, *ProgramScope::inputs().inspection);
+  if (RunStatus* const status = ProgramScope::inputs().status) {
+    status_writer_ = make_status_writer(*this, setup, *status);
+    scheduler->stream().watch(*status_writer_);
+  }
   if (ProgramScope::inputs().deadline == nullptr) return;
   stop_at_deadline_ = std::make_unique<StopAtDeadline>(*scheduler);
   scheduler->stream().watch(*stop_at_deadline_);

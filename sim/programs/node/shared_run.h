@@ -80,6 +80,7 @@ class SharedRun final : public EventSink {
 
   Scheduler& scheduler_;
   std::unique_ptr<EventSink> stop_at_deadline_;  // null without a RealDeadline
+  std::unique_ptr<EventSink> status_writer_;     // null without a RunStatus
 };
 
 }  // namespace seedbed::programs

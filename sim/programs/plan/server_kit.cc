@@ -15,6 +15,7 @@
 #include "sim/programs/plan/options.pb.h"
 #include "sim/programs/plan/program_plan.h"
 #include "sim/run/assignment.h"
+#include "sim/run/roles/kit_role.h"
 #include "sim/run/roles/program_roles.h"
 #include "sim/run/suggest.h"
 
@@ -23,7 +24,6 @@ namespace {
 
 using servers::wire::Kit;
 
-constexpr const char* kKitRole = "kit";
 constexpr int kMaxKitMs = 600'000;
 
 struct KitWorkload {

@@ -15,10 +15,6 @@
 namespace seedbed {
 namespace {
 
-// An earlier rise is mentioned from this share, and this number of futures, on.
-constexpr double kClearRise = 0.3;
-constexpr uint32_t kClearFutures = 5;
-
 using FaultList = google::protobuf::RepeatedField<uint32_t>;
 
 Time time_from(int64_t nanoseconds) { return kStart + Duration(nanoseconds); }
@@ -43,13 +39,15 @@ std::string script_fault_text(const ScriptFault& fault, const Narration& story, 
                              seconds_text(fault.begin),
                              fault.end ? "to " + seconds_text(*fault.end) : "on"));
   }
-  std::string text = without_double_blanks(schedule_text(fault.line));
-  if (fault.lasts || fault.event == kNoEvent) return plain(text);
-  text += " at " + seconds_text(fault.begin);
-  if (with_content && event != nullptr && event->kind == EventKind::kSend &&
-      !story.body(*event).empty())
-    text += fmt::format(" [{}]", cut(story.body(*event), 80));
-  return plain(text);
+  const std::string line = without_double_blanks(schedule_text(fault.line));
+  if (fault.lasts || fault.event == kNoEvent) return plain(line);
+  if (event == nullptr || event->kind != EventKind::kSend)
+    return plain(fmt::format("{} at {}", line, seconds_text(fault.begin)));
+  const std::string content = with_content ? cut(story.body(*event), 80) : "";
+  return plain(fmt::format("{} of {}{} from {} to {} at {}", schedule_text(fault.kind),
+                           event->caption, content.empty() ? "" : " (" + content + ")",
+                           story.name_of(event->node), story.name_of(event->peer),
+                           seconds_text(fault.begin)));
 }
 
 // "crash 4, message_loss 2".
@@ -71,28 +69,12 @@ std::string interval_text(int64_t begin_ns, int64_t end_ns) {
   return fmt::format("between {} and {}", begin, seconds_text(time_from(end_ns)));
 }
 
-// The last clear rise before the largest one; empty if there is none.
-std::string earlier_rise_sentence(const explore::Likelihood& likelihood) {
-  for (int i = likelihood.sample_size() - 1; i > 0; --i) {
-    const auto& before = likelihood.sample(i - 1);
-    const auto& after = likelihood.sample(i);
-    const bool is_clear =
-        failed_share(after.futures()) - failed_share(before.futures()) >= kClearRise &&
-        after.futures().failed() >= before.futures().failed() + kClearFutures;
-    if (!is_clear || after.time_ns() > likelihood.rise().before().time_ns()) continue;
-    return fmt::format(" The share had risen from {} to {} {}.", share_text(before.futures()),
-                       share_text(after.futures()),
-                       interval_text(before.time_ns(), after.time_ns()));
-  }
-  return "";
-}
-
 std::string likelihood_sentence(const explore::Likelihood& likelihood, const FailingRun& run) {
   const std::string by = run.horizon == kNever ? "" : " by " + seconds_text(run.horizon);
   if (!likelihood.has_rise()) {
     return fmt::format(
-        "No point of no return stands out: from the start, {} runs with fresh faults and timing "
-        "fail in the same way{}.",
+        "The failure is likely from the start: {} runs with other faults and timing fail in the "
+        "same way{}.",
         share_text(likelihood.sample(0).futures()), by);
   }
   const auto& before = likelihood.rise().before();
@@ -102,17 +84,18 @@ std::string likelihood_sentence(const explore::Likelihood& likelihood, const Fai
   if (time_from(after.time_ns()) > run.instants.back().time) {
     if (!is_point) {
       return fmt::format(
-          "The samples show no point of no return: from {}, {} fresh futures fail{}.",
+          "No single moment decides it: of the new runs that branch off at {}, {} fail{}.",
           seconds_text(time_from(before.time_ns())), share_text(before.futures()), by);
     }
     return fmt::format(
-        "The failure is not settled until it happens, {}: just before, {} fresh futures fail{}.",
+        "The failure can be avoided until it happens, {}: of the new runs that branch off "
+        "just before, {} fail{}.",
         when, share_text(before.futures()), by);
   }
-  return fmt::format("{} {}: {} fresh futures fail{} if they begin before, and {} if after.",
-                     is_point ? "The point of no return is"
-                              : "The samples show no point of no return, only a rise",
-                     when, share_text(before.futures()), by, share_text(after.futures()));
+  return fmt::format(
+      "{} {}: of the new runs that branch off just before, {} fail{}; of those just after, {}.",
+      is_point ? "The point of no return is" : "The failure becomes more likely", when,
+      share_text(before.futures()), by, share_text(after.futures()));
 }
 
 std::string no_fault_sentence(const explore::DecisiveFaults& faults, const FailingRun& run) {
@@ -134,6 +117,7 @@ std::string no_fault_sentence(const explore::DecisiveFaults& faults, const Faili
 std::string outcome_text(const explore::Ending& ending) {
   if (ending.verdict() == to_string(Verdict::kExpectedWeakness))
     return fmt::format("the run shows only a documented weakness ({})", plain(ending.check()));
+  if (ending.verdict() == to_string(Verdict::kInconclusive)) return "no check fails";
   return ending.verdict() == to_string(Verdict::kPass)
              ? "the run passes"
              : fmt::format("this failure is gone (the run ends with {})", ending_text(ending));
@@ -152,32 +136,6 @@ std::string unfinished_faults_sentence(const explore::DecisiveFaults& faults, co
                          : kinds_text(faults.sufficient(), run));
 }
 
-// What runs have shown of the causes: "one is sufficient, but not necessary". Faults are sufficient
-// if a run fails with them alone. A fault is necessary if the failure is gone without it.
-std::string causes_claim(const explore::DecisiveFaults& faults) {
-  int tried = 0;
-  int necessary = 0;
-  for (const auto& left_out : faults.left_out()) {
-    if (std::count(faults.cause().begin(), faults.cause().end(), left_out.fault()) == 0) continue;
-    ++tried;
-    if (left_out.is_necessary()) ++necessary;
-  }
-  const int count = faults.cause_size();
-  const bool suffice = faults.sufficient_size() == count;
-  if (count == 1) {
-    if (necessary == 1 || faults.substitute().empty())
-      return suffice ? "one is necessary and sufficient" : "one is necessary";
-    return fmt::format("one is {}{}", suffice ? "sufficient" : "part of a sufficient set",
-                       tried == 1 ? ", but not necessary" : "");
-  }
-  if (necessary == count)
-    return fmt::format("{} are each necessary{}", count,
-                       suffice ? ", and together sufficient" : "");
-  return fmt::format("{} are {}{}", count,
-                     suffice ? "together sufficient" : "part of a sufficient set",
-                     necessary < tried ? ", but not each necessary" : "");
-}
-
 void add_fault_sentences(const explore::DecisiveFaults& faults, const FailingRun& run,
                          Account& account) {
   std::vector<std::string>& summary = account.summary;
@@ -186,8 +144,13 @@ void add_fault_sentences(const explore::DecisiveFaults& faults, const FailingRun
     return summary.push_back(unfinished_faults_sentence(faults, run, account));
   const bool is_one = faults.cause_size() == 1;
   const std::string_view them = is_one ? "it" : "them";
-  summary.push_back(fmt::format("Of {}, {}: {}.", count_text(run.faults.size(), "fault"),
-                                causes_claim(faults), faults_text(faults.cause(), account)));
+  summary.push_back(
+      fmt::format("The cause is {}{}: {}.",
+                  is_one ? "one fault" : fmt::format("{} faults together", faults.cause_size()),
+                  std::cmp_equal(run.faults.size(), faults.cause_size())
+                      ? ""
+                      : fmt::format(" of {}", run.faults.size()),
+                  faults_text(faults.cause(), account)));
   const std::string outcome = outcome_text(faults.without_decisive());
   summary.push_back(
       faults.substitute().empty()
@@ -245,14 +208,23 @@ std::string mark_of(const StoredEvent* event, const Excerpt& excerpt, const Fail
 std::string line_with_fact(const StoredEvent& event, const Narration& story,
                            const RunResult& result) {
   const CheckResult* check = deciding_check(result);
-  if (check == nullptr || !story.body(event).empty()) return story.line(event);
+  const bool is_bare_probe = !story.is_drawn(event);
+  if (check == nullptr || (!is_bare_probe && !story.body(event).empty())) return story.line(event);
   std::vector<Fact> facts = check->facts;
   if (check->contrast.decided) facts.push_back(*check->contrast.decided);
   for (const Fact& fact : facts) {
-    if (fact.event == event.index)
-      return fmt::format("{}: {}", story.line(event), plain(fact.text));
+    if (fact.event != event.index) continue;
+    if (!is_bare_probe) return fmt::format("{}: {}", story.line(event), plain(fact.text));
+    return plain(fmt::format("{}  {}: {}", microseconds_text(event.time), story.name_of(event.node),
+                             fact.text));
   }
   return story.line(event);
+}
+
+// The sentences about the cause have then described the nearest run.
+bool is_without_cause(const explore::NearestPass& nearest, const FailureAnalysis& explanation) {
+  return explanation.faults && !nearest.has_other_timing_ns() && !nearest.without_later_faults() &&
+         std::ranges::is_permutation(nearest.left_out(), explanation.faults->cause());
 }
 
 void add_summary(const FailingRun& run, const FailureAnalysis& explanation, Account& account) {
@@ -268,21 +240,20 @@ void add_summary(const FailingRun& run, const FailureAnalysis& explanation, Acco
         explanation.cost.cut_off() ? ""
                                    : ": the code under test crashed or hung in one of its runs"));
   };
-  if (explanation.likelihood) {
-    account.summary.push_back(likelihood_sentence(*explanation.likelihood, run) +
-                              earlier_rise_sentence(*explanation.likelihood));
-  } else {
-    add_missing("the point of no return");
-  }
   if (explanation.faults) {
     add_fault_sentences(*explanation.faults, run, account);
   } else {
     add_missing("the faults that matter");
   }
+  if (explanation.likelihood) {
+    account.summary.push_back(likelihood_sentence(*explanation.likelihood, run));
+  } else {
+    add_missing("the point of no return");
+  }
   if (!explanation.nearest) return add_missing("a passing run");
   if (account.change.empty()) {
     account.summary.emplace_back("No small change was found that avoids the failure.");
-  } else {
+  } else if (!is_without_cause(*explanation.nearest, explanation)) {
     account.summary.push_back(fmt::format("The nearest run {}is the one {}.",
                                           explanation.nearest->passes() ? "that passes " : "",
                                           account.change));
@@ -294,7 +265,7 @@ void add_summary(const FailingRun& run, const FailureAnalysis& explanation, Acco
 std::string ending_text(const explore::Ending& ending) {
   if (ending.check().empty()) return ending.verdict();
   if (ending.verdict() == to_string(Verdict::kInconclusive))
-    return plain(fmt::format("no broken check, but {} cannot judge", ending.check()));
+    return plain(fmt::format("no check fails ({} had too little to check)", ending.check()));
   return plain(fmt::format("{} of {} at {}", ending.verdict(), ending.check(),
                            seconds_text(time_from(ending.time_ns()))));
 }

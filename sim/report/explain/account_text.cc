@@ -28,8 +28,8 @@ void event_line(Page& page, std::string_view mark, std::string_view line) {
 
 // One bar for each moment. The moments are not evenly spaced: they crowd where the share rises.
 void likelihood_plot(Page& page, const Ink& ink, const explore::Likelihood& likelihood) {
-  heading(page, ink, "How likely the failure has become",
-          " (fresh futures from each moment that fail)");
+  heading(page, ink, "The chance of the failure over time",
+          " (of new runs that branch off at each moment)");
   const auto& rise = likelihood.rise();
   const auto share_at = [&](int i) { return failed_share(likelihood.sample(i).futures()); };
   for (int i = 0; i < likelihood.sample_size(); ++i) {
@@ -98,13 +98,13 @@ std::string render_account(const Account& account, const FailingRun& run,
   heading(page, ink, "Why");
   for (const std::string& sentence : account.summary) page.hanging("  - ", sentence);
   if (explanation.likelihood) likelihood_plot(page, ink, *explanation.likelihood);
-  if (explanation.faults) faults_left_out(page, ink, account, *explanation.faults);
-  if (!account.excerpt.empty()) {
+  if (style.details && explanation.faults) faults_left_out(page, ink, account, *explanation.faults);
+  if (style.details && !account.excerpt.empty()) {
     heading(page, ink, "What led to it",
             " (+ fault named above, > rise of the likelihood, * fact, X blamed by the check)");
     for (const AccountLine& line : account.excerpt) event_line(page, sign_of(line.mark), line.text);
   }
-  both_runs(page, ink, account.parting);
+  if (style.details) both_runs(page, ink, account.parting);
   page.blank();
   const explore::SearchCost& cost = explanation.cost;
   const bool has_snapshots = has_arena(run.reproducer.scenario) || cost.used_snapshots();
@@ -115,6 +115,8 @@ std::string render_account(const Account& account, const FailingRun& run,
                   cost.timed_out() ? "; the time ran out, so --time may give more" : ""));
   if (!cost.snapshot_obstacle().empty())
     page.item("", "some runs had no snapshot: " + cost.snapshot_obstacle());
+  if (!style.details)
+    page.item("more", "--details adds the events, and the run without each fault");
   return page.take();
 }
 

@@ -18,8 +18,6 @@ constexpr size_t kConsequences = 5;
 constexpr size_t kStepsAroundACrash = 4;
 constexpr size_t kStepsBeforeTheMistake = 8;
 constexpr size_t kMaxTopicalEvents = 26;
-constexpr size_t kMaxRareProbes = 3;
-constexpr size_t kRareCount = 3;
 
 bool is_fault_event(const StoredEvent& event) {
   return event.kind == EventKind::kFaultBegin || event.kind == EventKind::kFaultEnd ||
@@ -53,9 +51,8 @@ class ExcerptChooser {
       add_steps(mistake->node, mistake->index, excerpt_.topics.empty() ? kStepsBeforeTheMistake : 2,
                 /*backwards=*/true);
     }
-    add_rare_probes();
     sort_unique(excerpt_.events);
-    drop_implied_sends();
+    drop_needless_events();
     return std::move(excerpt_);
   }
 
@@ -282,34 +279,19 @@ class ExcerptChooser {
     return std::count(excerpt_.events.begin(), excerpt_.events.end(), event) > 0;
   }
 
-  void add_rare_probes() {
-    std::map<std::string_view, size_t> counts;
-    for (const StoredEvent* event : all_) {
-      if (event->kind == EventKind::kReached) ++counts[event->name];
-    }
-    sort_unique(excerpt_.events);
-    size_t added = 0;
-    for (size_t i = all_.size(); i-- > 0 && added < kMaxRareProbes && !excerpt_.events.empty();) {
-      const StoredEvent* event = all_[i];
-      if (event->index < excerpt_.events.front()->index) return;
-      if (event->kind != EventKind::kReached || counts[event->name] > kRareCount) continue;
-      if (!is_in_past(event)) continue;
-      add(event);
-      ++added;
-    }
-  }
-
   // A send says nothing new if its arrival or loss is the next line, unless something marks it.
-  void drop_implied_sends() {
+  // A probe that the diagram leaves out stays only if the check cites it.
+  void drop_needless_events() {
     StoryEvents kept;
     const StoryEvents& events = excerpt_.events;
     for (size_t i = 0; i < events.size(); ++i) {
       const StoredEvent* event = events[i];
       const bool is_implied = i + 1 < events.size() && story_.send_of(*events[i + 1]) == event;
-      const bool is_marked = event == excerpt_.mistake || story_.line(*event).ends_with(']') ||
-                             std::count(excerpt_.turning.begin(), excerpt_.turning.end(), event) ||
-                             std::count(excerpt_.facts.begin(), excerpt_.facts.end(), event);
-      if (!is_implied || is_marked) kept.push_back(event);
+      const bool is_marked =
+          story_.line(*event).ends_with(']') || std::ranges::count(excerpt_.turning, event) > 0;
+      const bool is_fact =
+          event == excerpt_.mistake || std::ranges::count(excerpt_.facts, event) > 0;
+      if (is_fact || (story_.is_drawn(*event) && (!is_implied || is_marked))) kept.push_back(event);
     }
     excerpt_.events = std::move(kept);
   }

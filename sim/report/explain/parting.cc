@@ -20,7 +20,8 @@ StoryEvents steps_of(const Narration& story, EventSpan events, NodeId node,
                      const std::string& topic) {
   StoryEvents steps;
   for (const StoredEvent& event : events) {
-    const bool is_step = event.kind != EventKind::kClock && event.kind != EventKind::kDrop;
+    const bool is_step =
+        event.kind != EventKind::kClock && event.kind != EventKind::kDrop && story.is_drawn(event);
     if (topic.empty() ? event.node == node && is_step : mentions(story.body(event), topic))
       steps.push_back(&event);
   }

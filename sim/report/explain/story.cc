@@ -32,6 +32,7 @@ std::string microseconds_text(Time time) {
 
 Narration::Narration(const Scenario& resolved, Time until)
     : until_(until),
+      has_captions_(resolved.protocol->caption != nullptr),
       names_(node_names(resolved)),
       log_(*resolved.protocol),
       words_({names_.begin() + 1, names_.end()}, resolved.protocol) {}
@@ -102,6 +103,11 @@ std::string Narration::body(const StoredEvent& event) const {
                                                        : fmt::format("{}, {}", event.caption, said);
 }
 
+bool Narration::is_drawn(const StoredEvent& event) const {
+  if (event.kind != EventKind::kProbe) return event.kind != EventKind::kReached;
+  return !event.caption.empty() || event.is_log || !has_captions_;
+}
+
 std::string Narration::sentence(const StoredEvent& event) const {
   const std::string& who = name_of(event.node);
   const std::string about = cut(plain(body(event)), kMaxBody);
@@ -119,8 +125,7 @@ std::string Narration::sentence(const StoredEvent& event) const {
           about);
     case EventKind::kInvoke: return fmt::format("{} asks {}", who, about);
     case EventKind::kReturn: return fmt::format("{} is told of {}", who, about);
-    case EventKind::kReached:
-      return with_body(fmt::format("{} reaches \"{}\"", who, event.name), about);
+    case EventKind::kReached: return fmt::format("{}: {}", who, about.empty() ? event.name : about);
     case EventKind::kFaultBegin: return fmt::format("{} {} begins", event.name, event.caption);
     case EventKind::kFaultEnd: return fmt::format("{} {} ends", event.name, event.caption);
     case EventKind::kProbe:
@@ -159,8 +164,12 @@ std::string Narration::circumstances(const StoredEvent& event) const {
 
 std::string Narration::line(const StoredEvent& event) const {
   const std::string note = circumstances(event);
-  return plain(fmt::format("{}  {}{}", microseconds_text(event.time), sentence(event),
-                           note.empty() ? "" : fmt::format(" [{}]", note)));
+  // The diagram has only the caption of a probe, and not its fields.
+  const bool has_caption = event.kind == EventKind::kProbe && !event.caption.empty();
+  return plain(fmt::format(
+      "{}  {}{}", microseconds_text(event.time),
+      has_caption ? fmt::format("{}: {}", name_of(event.node), event.caption) : sentence(event),
+      note.empty() ? "" : fmt::format(" [{}]", note)));
 }
 
 }  // namespace seedbed

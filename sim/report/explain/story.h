@@ -36,6 +36,8 @@ class Narration final : public EventSink {
 
   // What the event is about: the content of its message, probe, write or operation.
   std::string body(const StoredEvent& event) const;
+  // False for the probes that a diagram leaves out.
+  bool is_drawn(const StoredEvent& event) const;
   std::string sentence(const StoredEvent& event) const;
   // The time, the sentence and its circumstances: a late message, a write that is not durable yet.
   std::string line(const StoredEvent& event) const;
@@ -45,6 +47,7 @@ class Narration final : public EventSink {
   std::string circumstances(const StoredEvent& event) const;
 
   const Time until_;
+  const bool has_captions_;
   const std::vector<std::string> names_;
   EventLog log_;
   EventWords words_;

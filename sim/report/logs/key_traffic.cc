@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <map>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -16,8 +15,7 @@
 namespace seedbed {
 namespace {
 
-constexpr size_t kMaxListedExchanges = 20;
-constexpr size_t kMaxListedOutages = 6;
+constexpr size_t kMaxListedExchanges = 100;
 constexpr size_t kMaxTrafficColumns = 130;  // of one request or reply
 constexpr Duration kNotableTrafficDelay = 50ms;
 
@@ -41,29 +39,6 @@ class TrafficExcerpt {
     }
     if (request != nullptr && exchange.request.arrival != nullptr && exchange.replies.empty())
       lines_[request->index].text += "  [no reply]";
-  }
-
-  // Adds what stopped the listed nodes between the first line and the last.
-  void add_outages() {
-    const EventIndex first = lines_.begin()->first;
-    const EventIndex last = lines_.rbegin()->first;
-    std::vector<const StoredEvent*> outages;
-    for (const StoredEvent& event : input_.events) {
-      const bool is_outage = event.kind == EventKind::kCrash || event.kind == EventKind::kPause ||
-                             event.kind == EventKind::kResume;
-      if (is_outage && event.index > first && event.index < last && nodes_.contains(event.node))
-        outages.push_back(&event);
-    }
-    std::ranges::stable_sort(
-        outages, {}, [&](const StoredEvent* event) { return subjects_.distance(event->time); });
-    outages.resize(std::min(outages.size(), kMaxListedOutages));
-    for (const StoredEvent* event : outages) {
-      lines_[event->index] = {.time = event->time,
-                              .parties = name_of(event->node),
-                              .text = event->kind == EventKind::kCrash   ? "== stops"
-                                      : event->kind == EventKind::kPause ? "== pauses"
-                                                                         : "== resumes"};
-    }
   }
 
   // A prompt reply shares the line of its request, unless another line lies between them.
@@ -99,7 +74,6 @@ class TrafficExcerpt {
   // The opener of the connection stands on the left.
   Line& add_line(const StoredEvent& send, std::string_view arrow, std::string text) {
     const bool is_request = arrow == "->";
-    nodes_.insert({send.node, send.peer});
     return lines_[send.index] = {
                .time = send.time,
                .parties = fmt::format("{} {} {}", name_of(is_request ? send.node : send.peer),
@@ -129,7 +103,6 @@ class TrafficExcerpt {
   const ReportInput& input_;
   const FailureSubjects& subjects_;
   std::map<EventIndex, Line> lines_;
-  std::set<NodeId> nodes_;
 };
 
 }  // namespace
@@ -143,7 +116,6 @@ void key_traffic(Page& page, const ReportInput& input, const CheckResult* findin
   if (exchanges.nearest.empty()) return;
   TrafficExcerpt excerpt(input, subjects);
   for (const TrafficExchange& exchange : exchanges.nearest) excerpt.add(exchange);
-  excerpt.add_outages();
   const std::string words = cut(plain(join_with(subjects.words(), ", ")), 40);
   page.blank();
   page.line(

@@ -33,8 +33,9 @@ std::string text_in_log(const StoredEvent& event) {
 void choose_log_lines(const EventList& lines, EventIndex latest_fault, size_t count,
                       EventList& shown) {
   const auto tail = lines.end() - static_cast<ptrdiff_t>(std::min(lines.size(), count - count / 3));
-  auto reaction = std::find_if(lines.begin(), tail,
-                               [&](const StoredEvent* line) { return line->index > latest_fault; });
+  auto reaction = std::find_if(lines.begin(), tail, [&](const StoredEvent* line) {
+    return latest_fault != kNoEvent && line->index > latest_fault;
+  });
   for (size_t i = 0; i < count / 3 && reaction != tail; ++i) shown.push_back(*reaction++);
   shown.insert(shown.end(), tail, lines.end());
 }

@@ -21,8 +21,6 @@ constexpr size_t kMostTrailSteps = 12;
 constexpr size_t kMostTrailHops = 3;  // that are listed; all are followed
 constexpr size_t kMostTrailServers = 2;
 constexpr size_t kMostTrailSubjects = 2;
-constexpr size_t kMostRareProbes = 3;
-constexpr size_t kRareProbeCount = 8;  // a probe that one server reaches more often is routine
 constexpr size_t kLongestStepText = 130;
 constexpr size_t kLongestStepTerm = 40;
 constexpr size_t kWholePayload = 64 << 10;
@@ -65,9 +63,7 @@ class TrailFinder {
       anchors.push_back(source);
     follow_subjects(last);
     for (const StoredEvent* anchor : anchors) follow_restart(*anchor);
-    const EventIndex since = earliest_before(last);
-    follow_leadership(last, since);
-    for (const StoredEvent* anchor : anchors) follow_rare_probes(*anchor, since);
+    follow_leadership(last, earliest_before(last));
     if (std::ranges::all_of(trail_, [&](const TrailStep& step) { return is_fact(*step.event); }))
       trail_.clear();
     name_changed_file(last);
@@ -330,35 +326,6 @@ class TrailFinder {
     if (since != kNoEvent && change != nullptr && change->leads.value_or(false) &&
         change->index > since)
       add({change, describe(*change, ""), ""});
-  }
-
-  // Protocols mark their unusual paths, such as installing a snapshot, with probes.
-  void follow_rare_probes(const StoredEvent& anchor, EventIndex since) {
-    using Visits = std::pair<size_t, const StoredEvent*>;  // how many, and the last
-    std::map<std::string_view, Visits> probes;
-    for (const StoredEvent& event : input_.events) {
-      if (&event == &anchor) break;
-      if (event.node != anchor.node || event.kind != EventKind::kReached) continue;
-      Visits& visits = probes[event.name];
-      visits = {visits.first + 1, &event};
-    }
-    std::vector<Visits> rare;
-    Visits latest{0, nullptr};
-    for (const auto& [name, visits] : probes) {
-      if (visits.first > kRareProbeCount) continue;
-      if (visits.second->index > since) rare.push_back(visits);
-      if (latest.second == nullptr || visits.second->index > latest.second->index) latest = visits;
-    }
-    if (rare.empty() && latest.second != nullptr) rare.push_back(latest);
-    std::ranges::sort(rare, [](const Visits& a, const Visits& b) {
-      return std::pair(a.first, b.second->index) < std::pair(b.first, a.second->index);
-    });
-    rare.resize(std::min(rare.size(), kMostRareProbes));
-    for (const Visits& visits : rare) {
-      const StoredEvent* event = visits.second;
-      add({event, std::string(event->content.empty() ? event->caption : event->content),
-           event->content.empty() ? "probe" : fmt::format("probe {}", event->name)});
-    }
   }
 
   std::string describe(const StoredEvent& event, const std::string& term) const {

@@ -8,7 +8,7 @@
 //   2. the last event with the expected value;
 //   3. what the server last stored and received about the key or record;
 //   4. its last restart, with the crash and the file that it had last replaced, as by a checkpoint;
-//   5. the start of its leadership, and the probes that it has seldom reached.
+//   5. the start of its leadership.
 //
 // A trace does not show how data flows inside a process. So a step says what its event contains,
 // and never that the event is the mistake.

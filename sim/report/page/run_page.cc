@@ -9,8 +9,9 @@
 
 #include "sim/core/check.h"
 #include "sim/history/printable.h"
+#include "sim/report/answers.h"
+#include "sim/report/causes.h"
 #include "sim/report/component_focus.h"
-#include "sim/report/failure_story.h"
 #include "sim/report/fault_spans.h"
 #include "sim/report/page/kept_events.h"
 #include "sim/report/page/trace_pass.h"
@@ -52,6 +53,17 @@ PageJson page_checks(const ReportInput& input) {
   return checks;
 }
 
+void add_page_answers(const ReportInput& input, PageJson& verdict) {
+  for (const FailureAnswer& answer : answers_of(input)) {
+    verdict["answers"].push_back({{"label", printable(answer.label)},
+                                  {"text", printable(answer.text)},
+                                  {"output", printable_lines(answer.output)}});
+  }
+  Page causes;
+  write_causes(causes, input, {});
+  verdict["causes"] = printable_lines(causes.take());
+}
+
 PageJson page_verdict(const ReportInput& input, EventIndex noticed) {
   const RunResult& result = input.result;
   PageJson verdict{{"name", to_string(result.verdict)},
@@ -62,15 +74,13 @@ PageJson page_verdict(const ReportInput& input, EventIndex noticed) {
                    {"report", printable_lines(render(input, {.details = true}))},
                    {"event", number(noticed)},
                    {"checks", page_checks(input)}};
+  if (result.verdict != Verdict::kPass) add_page_answers(ComponentFocus(input).input(), verdict);
   verdict["details"] = {{"Run", printable(cast(input) + "; " + extent(input))},
                         {"Operations", operations_text(result.operations)},
                         {"Faults", tally_text(result.faults)},
                         {"Provenance", printable(provenance(input))}};
   for (size_t i = 0; i < result.warnings.size(); ++i)
     verdict["details"][fmt::format("Warning {}", i + 1)] = printable(result.warnings[i]);
-  for (const std::string& line : input.schedule) {
-    verdict["schedule"].push_back(printable(schedule_text(line)));
-  }
   const CheckResult* check = deciding_check(result);
   if (check == nullptr) return verdict;
   verdict["actual"] = printable(check->contrast.actual);
@@ -161,7 +171,7 @@ struct PageStory {
 PageStory page_story(const ReportInput& input) {
   if (input.result.verdict == Verdict::kPass || input.events.empty()) return {};
   const ComponentFocus focus(input);
-  const FailureStory failure = failure_story(focus.input(), kStoryRows);
+  const FailureStory failure = failure_story(focus.input(), kStoryRows, /*details=*/true);
   return {story_events(failure.scene), opening_event(input, failure.noticed)};
 }
 

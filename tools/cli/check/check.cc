@@ -3,15 +3,18 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <filesystem>
 #include <memory>
 
 #include "sim/explore/expectation.h"
+#include "sim/report/text.h"
 #include "sim/run/recheck.h"
 #include "tools/cli/check/history.h"
 #include "tools/cli/common/arguments.h"
 #include "tools/cli/common/context.h"
 #include "tools/cli/common/json.h"
 #include "tools/cli/common/page_file.h"
+#include "tools/cli/common/partial_program.h"
 #include "tools/cli/common/selection.h"
 #include "tools/cli/common/text.h"
 #include "tools/cli/common/trace_file.h"
@@ -22,7 +25,7 @@ namespace {
 
 struct CheckArguments {
   std::optional<std::string> time;
-  std::optional<std::string> file;
+  std::vector<std::string> files;
   std::optional<std::string> certificate;  // to be verified
   bool details = false;
   HistoryCheckOptions options;
@@ -40,12 +43,18 @@ int check_trace(const HistoryFile& file, const CheckArguments& arguments, const 
     json["unreached"] = judgement.unreached;
     if (arguments.options.html) json["page"] = *arguments.options.html;
     fmt::print("{}", dump(json));
+  } else if (arguments.options.is_one_of_several) {
+    print_line_of_file(to_string(result.verdict), file.name(), result.reason, context);
   } else {
     EventLog log(*recorded.scenario.protocol);
     reader.rewind();
     replay(reader, {&log});
     fmt::print("{}", result_text(recorded.scenario, result,
                                  {.events = log.events(),
+                                  .reproduce = result.verdict == Verdict::kPass
+                                                   ? ""
+                                                   : fmt::format("{} check {}", context.called,
+                                                                 shell_word(file.path())),
                                   .trace_path = shell_word(file.path()),
                                   .script = recorded.script ? &*recorded.script : nullptr,
                                   .details = arguments.details},
@@ -111,22 +120,69 @@ void forget_workload(HistoryCheckOptions* options) {
   if (name == "sequential" && !options->consistency) options->consistency = name;
 }
 
-int check(CheckArguments arguments, const Context& context) {
-  HistoryCheckOptions& options = arguments.options;
-  forget_workload(&options);
-  if (arguments.time) options.effort.time = parse_duration("--time", *arguments.time);
-  if (arguments.certificate) {
-    expect_only_verify(options);
-    return verify_certificate(*arguments.certificate, arguments.file, options.json, context);
-  }
-  if (!arguments.file) throw ConfigError("FILE is required: a trace, or a history");
-  const HistoryFile file(*arguments.file);
+int check_file(const std::string& path, const CheckArguments& arguments, const Context& context) {
+  const HistoryCheckOptions& options = arguments.options;
+  const HistoryFile file(path);
   // Of a run all checks of its scenario are asked, unless a model is.
   const bool all = file.is_trace() && !options.format && !options.model && !options.consistency;
   if (all) expect_nothing_about_histories(options);
   if (!all && arguments.details)
     throw ConfigError("--details: needs a trace, without --model, --consistency or --format");
   return all ? check_trace(file, arguments, context) : check_history(file, options, context);
+}
+
+void require_protocol_of_trace(const std::string& path, const Context& context) {
+  std::error_code ignored;
+  if (!can_build_protocols(context.program) || !std::filesystem::is_regular_file(path, ignored))
+    return;
+  try {
+    const HistoryFile file(path);
+    if (!file.is_trace()) return;
+    TraceReader reader(file.bytes(), file.name());
+    recorded_run(reader, context.protocols);
+  } catch (const ConfigError& error) {  // any other error is reported in the file's turn
+    require_linked(error, context.program);
+  }
+}
+
+// A file that cannot be checked does not stop the others. A violation decides the exit code.
+int check_several(CheckArguments arguments, const Context& context) {
+  HistoryCheckOptions& options = arguments.options;
+  if (options.html || options.certificate || arguments.details)
+    throw ConfigError("--details, --html and --certificate are for one file");
+  // A partial program must not start again after it has printed a line.
+  require_optional_parts();
+  for (const std::string& path : arguments.files) require_protocol_of_trace(path, context);
+  options.is_one_of_several = true;
+  int code = kExitExpected;
+  for (const std::string& path : arguments.files) {
+    int own = kExitUsage;
+    try {
+      own = check_file(path, arguments, context);
+    } catch (const ConfigError& error) {
+      fmt::print(stderr, "{}: error: {}\n", context.program.name, plain(error.what()));
+    }
+    if (own == kExitUsage && !options.json) print_line_of_file("error", path, "", context);
+    code = own == kExitFinding || code == kExitFinding ? kExitFinding : std::max(code, own);
+  }
+  return code;
+}
+
+int check(CheckArguments arguments, const Context& context) {
+  HistoryCheckOptions& options = arguments.options;
+  const std::vector<std::string>& files = arguments.files;
+  forget_workload(&options);
+  if (arguments.time) options.effort.time = parse_duration("--time", *arguments.time);
+  if (arguments.certificate) {
+    expect_only_verify(options);
+    if (files.size() > 1) throw ConfigError("--verify is for one file");
+    return verify_certificate(*arguments.certificate,
+                              files.empty() ? std::nullopt : std::optional(files.front()),
+                              options.json, context);
+  }
+  if (files.empty()) throw ConfigError("FILE is required: a trace, or a history");
+  return files.size() == 1 ? check_file(files.front(), arguments, context)
+                           : check_several(arguments, context);
 }
 
 void add_history_options(CLI::App& verb, HistoryCheckOptions& options) {
@@ -172,6 +228,18 @@ void add_history_options(CLI::App& verb, HistoryCheckOptions& options) {
 
 }  // namespace
 
+void print_line_of_file(std::string_view verdict, std::string_view file, std::string_view message,
+                        const Context& context) {
+  const size_t used = verdict.size() + file.size() + 4;
+  const std::string rest =
+      verdict == "pass"
+          ? ""
+          : cut(plain(message),
+                std::max<size_t>(report_width() - std::min(used, report_width()), 40));
+  fmt::print("{}  {}{}{}\n", verdict_text(verdict, context.terminal), plain(file),
+             rest.empty() ? "" : "  ", rest);
+}
+
 void add_check(CLI::App& app, const Context& context, Command* chosen) {
   auto arguments = std::make_shared<CheckArguments>();
   HistoryCheckOptions& options = arguments->options;
@@ -183,15 +251,17 @@ void add_check(CLI::App& app, const Context& context, Command* chosen) {
                "a model or a condition. The system itself is not run.",
                "  seedbed run raft/partitions --seed 42 --trace partitions.trace\n"
                "  seedbed check partitions.trace\n"
+               "  seedbed check partitions.trace history.edn\n"
                "  seedbed check history.edn --initial 0 --json\n"
                "  seedbed check history.edn --model queue --certificate queue.cert\n"
                "  seedbed check history.edn --consistency sequential\n"
                "  seedbed check transactions.edn --consistency snapshot-isolation\n"
                "  seedbed check partitions.trace --consistency staleness --max-staleness 50ms\n"
                "  seedbed check --verify queue.cert");
-  verb.add_option("FILE", arguments->file,
+  verb.add_option("FILE", arguments->files,
                   "A trace from `run --trace`, or a history (seedbed list formats). It may be "
-                  "compressed with gzip, and - reads stdin");
+                  "compressed with gzip, and - reads stdin. Several files get one line, or one "
+                  "JSON object, each");
   add_history_options(verb, options);
   start_group(verb, "Limits");
   verb.add_option(

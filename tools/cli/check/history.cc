@@ -7,6 +7,7 @@
 #include "sim/check/isolation/proof/isolation_certificate.h"
 #include "sim/check/model/bank.h"
 #include "sim/core/check.h"
+#include "sim/core/join.h"
 #include "sim/driver/files/output_file.h"
 #include "sim/history/formats/model_words.h"
 #include "sim/history/formats/time_order.h"
@@ -149,26 +150,21 @@ std::string contents_text(const Contents& contents) {
       count_text(contents.info));
   if (contents.steps > 0) text += fmt::format("; {}", count_text(contents.steps, "step"));
   if (contents.asides > 0) {
-    text += fmt::format("; {} kept aside", count_text(contents.asides, "event"));
+    text += fmt::format("; {} of no client ignored", count_text(contents.asides, "event"));
   }
   return text;
 }
 
-// Starts the report: the verdict, then a summary of the input.
-Page page_of(const HistoryFile& file, const Reading& reading, std::string_view verdict,
-             const Context& context) {
-  const History& history = *reading.content.history;
-  Page page;
-  page.line(fmt::format("{}  {}: {} of {}", verdict_text(verdict, context.terminal),
-                        plain(file.name()), reading.format, reading.object_name()));
-  page.item("read", contents_text(reading.contents));
-  if (reading.workload.empty()) page.item("taken for", convention_text(history.convention()));
-  for (const std::string& note : reading.notes) page.item("judged as", note);
-  for (const Finding& finding : reading.content.findings) {
-    page.item("finding", to_string(finding));
-  }
-  if (reading.content.findings.empty()) page.item("findings", "none");
-  return page;
+// What the check has assumed where the file is silent, unless that is what anybody would.
+void add_assumptions(Page& page, const History& history) {
+  const Convention& convention = history.convention();
+  std::vector<std::string> assumed;
+  if (convention.initial) assumed.push_back("each key starts as " + in_quotes(*convention.initial));
+  if (reads_that_tell_nothing(history) > 0)
+    assumed.emplace_back("a read of nil has no known result");
+  if (convention.failed_cas == Convention::FailedCas::kMismatch)
+    assumed.emplace_back("a failed cas saw another value");
+  if (!assumed.empty()) page.item("assumed", join_with(assumed, "; "));
 }
 
 // A certificate cannot name a history that came from standard input.
@@ -206,8 +202,16 @@ std::string check_command(const HistoryFile& file, const HistoryCheckOptions& op
 
 std::string opinion_text(const HistoryFile& file, const Reading& reading, WeakOpinion opinion,
                          const Context& context) {
-  Page page = page_of(file, reading, opinion.verdict, context);
+  Page page;
+  page.line(
+      fmt::format("{}  {}", verdict_text(opinion.verdict, context.terminal), plain(file.name())));
   page.append(opinion.page.take());
+  page.item("read",
+            fmt::format("{}; a history of {}, in the format {}", contents_text(reading.contents),
+                        reading.object_name(), reading.format));
+  if (reading.workload.empty()) add_assumptions(page, *reading.content.history);
+  for (const std::string& note : reading.notes) page.item("judged as", note);
+  for (const Finding& finding : reading.content.findings) page.item("warning", to_string(finding));
   return page.take();
 }
 
@@ -379,10 +383,10 @@ WeakOpinion answer_linearizable(const HistoryFile& file, Reading& reading, const
     said.figures["contradiction"] = contradiction_figure(opinion.timeline(history));
     said.focus = entry_of(history, opinion.example->suspect).invoked;
   }
-  if (options.json || options.html) said.json = verdict_json(history, opinion);
-  if (options.json && !options.html) return said;
+  const bool needs_no_text = options.json || options.is_one_of_several;
+  if (needs_no_text || options.html) said.json = verdict_json(history, opinion);
+  if (needs_no_text && !options.html) return said;
   add_verdict(said.page, history, opinion);
-  if (opinion.example) said.page.blank();
   add_files(&said.page, file, options, opinion, context);
   return said;
 }
@@ -505,7 +509,9 @@ int check_history(const HistoryFile& file, const HistoryCheckOptions& options,
   reading.object = object_of(history);
   PageFile page(options.html, options.json);
   WeakOpinion opinion = answer_with_doubts(file, reading, options, context);
-  if (options.json) {
+  if (options.is_one_of_several && !options.json) {
+    print_line_of_file(opinion.verdict, file.name(), opinion.json.value("message", ""), context);
+  } else if (options.json) {
     if (options.html) opinion.json["page"] = *options.html;
     print_json(file, reading, opinion.json);
   } else {

@@ -28,6 +28,7 @@ struct HistoryCheckOptions {
   std::optional<std::string> html;         // a file for the page
   bool json = false;
   std::optional<std::string> order;  // of events: "lines", or "times"
+  bool is_one_of_several = false;    // the text of the result is then one line
 };
 
 // How certificates call the history of a recorded run.
@@ -38,6 +39,10 @@ inline constexpr std::string_view kTraceFormat = "trace";
 // ConfigError if the options do not go together.
 int check_history(const HistoryFile& file, const HistoryCheckOptions& options,
                   const Context& context);
+
+// The line that `check` prints for one of several files.
+void print_line_of_file(std::string_view verdict, std::string_view file, std::string_view message,
+                        const Context& context);
 
 // Proves a certificate again, from its history or from `history`, if that is given. The exit code:
 // 0 it is true, 1 it is refused, 2 it is too large to be proven, 4 it is none.

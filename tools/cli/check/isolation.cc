@@ -165,19 +165,19 @@ LevelsOpinion tell_levels(const History& history, const LevelInfo& asked, Isolat
   }
   opinion.json = json_of(history, verdict, asked, opinion.verdict, message);
   const bool transactions = !history.parts().steps.empty();
+  if (!message.empty() && !refuted) opinion.page.item("because", message);
+  for (const ShownAnomaly& anomaly : verdict.anomalies) {
+    add_anomaly(&opinion.page, history, anomaly);
+  }
   opinion.page.item("judged", fmt::format("{} of {}: {}", asked.name,
                                           count_text(verdict.evaluated,
                                                      transactions ? "transaction" : "operation"),
                                           asked.promise));
-  if (!message.empty() && !refuted) opinion.page.item("because", message);
   if (verdict.evaluated > 0 && !only) {
     opinion.page.item("levels", levels_text(verdict));
     if (status != LevelStatus::kKept && is_too_large_for_all_levels(history)) {
       opinion.page.item("", "in a history of this size, --consistency LEVEL decides another level");
     }
-  }
-  for (const ShownAnomaly& anomaly : verdict.anomalies) {
-    add_anomaly(&opinion.page, history, anomaly);
   }
   return {.said = std::move(opinion), .verdict = std::move(verdict)};
 }

@@ -174,13 +174,13 @@ WeakOpinion judge_sequential(const History& history, const Model* model, ObjectK
   }
   const uint64_t left_out = reads_that_tell_nothing(history);
   opinion.json = json_of(judged, opinion.verdict, message, left_out);
-  opinion.page.item("judged", judged_text(judged, left_out));
   if (!message.empty()) opinion.page.item("because", message);
   if (judged.example) {
     add_example(&opinion.page, judged);
   } else {
     add_order(&opinion.page, judged);
   }
+  opinion.page.item("judged", judged_text(judged, left_out));
   return opinion;
 }
 

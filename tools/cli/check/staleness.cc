@@ -237,11 +237,11 @@ WeakOpinion judge_staleness(const History& history, const Model* model, ObjectKi
                   {"max_versions", bounds.versions ? Json(*bounds.versions) : Json()},
                   {"max_staleness_ns", bounds.time ? Json(bounds.time->count()) : Json()},
                   {"staleness", keys_json(history, keys, bounds)}};
+  if (!message.empty()) opinion.page.item("because", message);
   opinion.page.item("judged", fmt::format("staleness of {} on {}, by the model {}",
                                           count_text(evaluated, "operation"),
                                           count_text(keys.size(), "key"), model->name));
   opinion.page.item("bound", bounds_text(bounds));
-  if (!message.empty()) opinion.page.item("because", message);
   if (!keys.empty()) add_table(&opinion.page, history, keys);
   return opinion;
 }

@@ -39,9 +39,11 @@ std::string size_text(const Counterexample& example) {
 }
 
 std::string legal_text(const Counterexample& example) {
+  if (example.counted && example.counted->least != example.counted->most)
+    return fmt::format("returned {} to {}", example.counted->least, example.counted->most);
   std::string text;
   for (const std::string& one : example.legal) text += (text.empty() ? "" : ", or ") + one;
-  if (text.empty()) return "no answer that was tried: to wait, or to fail";
+  if (text.empty()) return "waits or fails, since no answer that was tried is legal";
   return text + (example.more_legal ? ", or others" : "");
 }
 
@@ -64,15 +66,16 @@ std::string premise_text(const Counterexample& example) {
 void add_example(Page& page, const History& history, const Opinion& opinion) {
   const Counterexample& example = *opinion.example;
   const Entry& suspect = entry_of(history, example.suspect);
+  page.item("should be", fmt::format("{} by c{} {}", to_string(history, suspect),
+                                     number(suspect.client), legal_text(example)));
   page.item("smallest", size_text(example));
   if (const std::string text = premise_text(example); !text.empty()) page.item("before", text);
-  page.item("legal", fmt::format("{} by c{} could have been told: {}", to_string(history, suspect),
-                                 number(suspect.client), legal_text(example)));
   for (size_t i = 0; i < opinion.witness.size(); ++i) {
     page.item(i == 0 ? "answer" : "", opinion.witness[i]);
   }
   page.blank();
   for (const std::string& line : draw(opinion.timeline(history))) page.line(line);
+  page.blank();
 }
 
 Json operation_json(const History& history, const KeptOperation& kept) {
@@ -218,24 +221,20 @@ Opinion judge(const History& history, const Model* model, ObjectKind object, uin
 }
 
 void add_verdict(Page& page, const History& history, const Opinion& opinion) {
+  if (!opinion.message.empty()) page.item("because", opinion.message);
+  if (opinion.example) add_example(page, history, opinion);
   if (opinion.model != nullptr) {
     std::string judged =
         fmt::format("linearizability of {}, by the model {}",
                     count_text(opinion.evaluated, "ok operation"), opinion.model->name);
-    if (!opinion.outcome.algorithm.empty()) {
-      judged += fmt::format(" ({})", opinion.outcome.algorithm);
-    }
     if (opinion.left_out > 0) {
       judged += fmt::format("; {} of nil left out", count_text(opinion.left_out, "read"));
     }
     page.item("judged", judged);
   }
-  if (!opinion.message.empty()) page.item("because", opinion.message);
-  if (opinion.example) {
-    add_example(page, history, opinion);
-  } else if (opinion.certificate) {
+  if (!opinion.example && opinion.certificate) {
     if (const std::string order = order_text(history, opinion); !order.empty()) {
-      page.item("one order", order);
+      page.item("valid order", order);
     }
   }
 }

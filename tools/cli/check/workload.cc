@@ -170,10 +170,6 @@ WeakOpinion workload_opinion(const WorkloadChecker& checker, const WorkloadQuest
                              const WorkloadOutcome& outcome) {
   WeakOpinion opinion;
   std::string message = outcome.undecided;
-  opinion.page.item("judged",
-                    fmt::format("{} of {}, by the rules of {}", checker.judged,
-                                count_text(outcome.evaluated, "ok operation"), checker.name));
-  for (const std::string& note : outcome.notes) opinion.page.item("not judged", note);
   if (outcome.status() == CheckStatus::kViolation) {
     opinion.verdict = "violation";
     opinion.code = kExitFinding;
@@ -186,6 +182,10 @@ WeakOpinion workload_opinion(const WorkloadChecker& checker, const WorkloadQuest
   } else {
     opinion.page.item("because", message);
   }
+  opinion.page.item("judged",
+                    fmt::format("{} of {}, by the rules of {}", checker.judged,
+                                count_text(outcome.evaluated, "ok operation"), checker.name));
+  for (const std::string& note : outcome.notes) opinion.page.item("not judged", note);
   const std::string missing = fmt::format("not written: there is none for {}", checker.object);
   if (question.options.certificate) opinion.page.item("certificate", missing);
   opinion.json = {{"consistency", checker.promise},

@@ -1,6 +1,8 @@
 #include "tools/cli/common/progress.h"
 
 #include <fmt/format.h>
+#include <sys/fcntl.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <cmath>
@@ -8,6 +10,8 @@
 #include <utility>
 
 #include "sim/report/text.h"
+#include "sim/run/plan/subject.h"
+#include "sim/run/roles/scenario_inputs.h"
 
 namespace seedbed {
 namespace {
@@ -73,6 +77,44 @@ void MinimiserLine::show(const CounterexampleProgress& so_far) {
 void MinimiserLine::clear() {
   if (line_stands_) fmt::print(stderr, "\r\x1b[K");
   line_stands_ = false;
+}
+
+StatusLine::StatusLine(const Terminal& terminal)
+    : terminal_(terminal), descriptor_(fcntl(STDERR_FILENO, F_DUPFD_CLOEXEC, 0)) {}
+
+StatusLine::~StatusLine() {
+  line_stands_ = terminal_.moving_progress;  // a forked process may have shown it
+  clear();
+  close(descriptor_);
+}
+
+void StatusLine::show(std::string_view line) {
+  const auto now = std::chrono::steady_clock::now();
+  if (now - shown_ < (terminal_.moving_progress ? 200ms : 10'000ms)) return;
+  shown_ = now;
+  line_stands_ = terminal_.moving_progress;
+  const std::string text =
+      terminal_.moving_progress
+          ? fmt::format("\r{}\x1b[K",
+                        cut(plain(line), static_cast<size_t>(std::max(20, terminal_.width - 1))))
+          : plain(line) + '\n';
+  [[maybe_unused]] const ssize_t written = write(descriptor_, text.data(), text.size());
+}
+
+void StatusLine::clear() {
+  constexpr std::string_view kErase = "\r\x1b[K";
+  if (!std::exchange(line_stands_, false)) return;
+  [[maybe_unused]] const ssize_t written = write(descriptor_, kErase.data(), kErase.size());
+}
+
+RunProgress::RunProgress(const Terminal& terminal)
+    : line_(terminal),
+      status_([this](std::string_view text) { line_.show(fmt::format("{}: {}", name_, text)); }) {}
+
+Scenario RunProgress::watching(Scenario scenario, std::string name) {
+  name_ = std::move(name);
+  if (subject_of(scenario).is_users_code) own_inputs(scenario).status = &status_;
+  return scenario;
 }
 
 std::string minimiser_line(const CounterexampleProgress& now) {

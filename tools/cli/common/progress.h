@@ -10,6 +10,7 @@
 #include <string_view>
 
 #include "sim/check/counterexample/counterexample.h"
+#include "sim/child/host/run_status.h"
 #include "sim/driver/driver_context.h"
 #include "sim/explore/campaign/campaign.h"
 #include "tools/cli/common/terminal.h"
@@ -57,6 +58,41 @@ class MinimiserLine {
   Terminal terminal_;
   std::chrono::steady_clock::time_point shown_ = std::chrono::steady_clock::now();
   bool line_stands_ = false;
+};
+
+// A line on stderr: a terminal rewrites it, and elsewhere one comes every ten seconds. It has
+// a descriptor of its own, so it also works while the output of the code under test is discarded.
+class StatusLine {
+ public:
+  explicit StatusLine(const Terminal& terminal);
+  ~StatusLine();
+  StatusLine(const StatusLine&) = delete;
+  StatusLine& operator=(const StatusLine&) = delete;
+
+  void show(std::string_view line);
+  // Takes the line away again.
+  void clear();
+
+ private:
+  Terminal terminal_;
+  int descriptor_;
+  bool line_stands_ = false;
+  std::chrono::steady_clock::time_point shown_ = std::chrono::steady_clock::now();
+};
+
+// Shows where the runs of programs in this process are.
+class RunProgress {
+ public:
+  explicit RunProgress(const Terminal& terminal);
+
+  // `scenario`, whose runs now show as `name`. It must not run after this object has gone.
+  Scenario watching(Scenario scenario, std::string name);
+  void clear() { line_.clear(); }
+
+ private:
+  std::string name_;
+  StatusLine line_;
+  RunStatus status_;
 };
 
 // "making it small: 34 of 2000 operations"

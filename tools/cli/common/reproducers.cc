@@ -8,6 +8,7 @@
 #include "sim/core/check.h"
 #include "sim/explore/reproducer/shrink.h"
 #include "sim/report/event_log.h"
+#include "sim/trace/frame.h"
 #include "tools/cli/common/crash.h"
 #include "tools/cli/common/selection.h"
 #include "tools/cli/common/text.h"
@@ -70,6 +71,9 @@ bool is_kept(std::string_view name, const Context& context) {
 
 std::string kept_bug(const Scenario& scenario, const Context& context) {
   if (!scenario.mutant.empty()) return is_kept(scenario.mutant, context) ? scenario.mutant : "";
+  // The bug that a newcomer understands best, if the system keeps such a run.
+  if (std::string name = scenario.protocol->name + "-lost-write"; is_kept(name, context))
+    return name;
   std::string first;
   for (const MutantSpec& mutant : scenario.protocol->mutants) {
     const fs::path file = kept_file(file_of(mutant.name), context);
@@ -100,7 +104,14 @@ std::string find_reproducer(const std::string& wanted, const Context& context) {
 
 Reproducer read_reproducer(const std::string& wanted, const Context& context) {
   const std::string path = find_reproducer(wanted, context);
-  return prepare_replay(read_stored(path, context.protocols), {}, context.driver()).reproducer;
+  const std::string content = read_run_file(path);
+  if (content.starts_with(kTraceMagic)) {
+    throw ConfigError(path +
+                      " is a trace, not a reproducer: repeat the command that wrote it, with "
+                      "--record FILE in place of --trace");
+  }
+  return prepare_replay(parse_stored(path, content, context.protocols), {}, context.driver())
+      .reproducer;
 }
 
 fs::path regressions_directory(const Context& context) {

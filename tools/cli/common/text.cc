@@ -32,6 +32,7 @@ ReportInput report_input(const Scenario& scenario, const RunResult& result,
   input.record_path = facts.record_path;
   input.small = facts.small;
   input.reproducible = facts.reproducible;
+  input.remarks = expectation_text(scenario, result) + facts.remarks;
   // The usual steps run the seed again, which gives another run than the script.
   if (input.next.empty() && facts.script != nullptr && !facts.trace_path.empty()) {
     input.next.push_back(
@@ -54,8 +55,7 @@ void add_waits(Json& json, const ReportInput& input) {
 std::string result_text(const Scenario& scenario, const RunResult& result, const ReportFacts& facts,
                         const Context& context) {
   return render(report_input(scenario, result, facts, context),
-                {.colour = context.terminal.colour, .details = facts.details}) +
-         expectation_text(scenario, result);
+                {.colour = context.terminal.colour, .details = facts.details});
 }
 
 std::string expectation_text(const Scenario& scenario, const RunResult& result) {

@@ -31,6 +31,7 @@ struct ReportFacts {
   bool reproducible = true;
   const run::Script* script = nullptr;  // the script that the run followed, if any
   bool details = false;                 // --details
+  std::string remarks = {};             // lines that stand above the next steps
 };
 
 // The input of a report about a run of the resolved `scenario`. It refers to the arguments.

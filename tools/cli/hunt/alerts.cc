@@ -29,6 +29,8 @@ Alert group_alert(const Hunt& hunt, const Group& group, bool with_pages, const C
                                      count_text(group.count, "run")),
               .reproduce = portable_reproduce_line(selection, finding, context),
               .source = source_of(hunt, finding)};
+  if (const std::string report = stored_report(hunt, finding); !report.empty())
+    alert.message += "\n\n" + report;
   if (finding.reproducer_file.empty()) return alert;
   alert.reproducer = from_current_folder(finding.reproducer_file);
   if (with_pages && can_be_recorded(finding)) alert.page = page_beside(alert.reproducer);

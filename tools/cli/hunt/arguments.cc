@@ -57,7 +57,8 @@ void add_output_options(CLI::App& verb, HuntArguments& arguments) {
   start_group(verb, "Reproducers");
   verb.add_option("--record,--reproducers", arguments.record,
                   fmt::format("Write a reproducer, a file that repeats the run, for each kind of "
-                              "finding to DIR [none; with an explorer other than uniform: {}]",
+                              "finding to DIR [{}, for a finding that its seed alone does not "
+                              "repeat, and for the one whose report is shrunk]",
                               kDefaultRecordFolder))
       ->type_name("DIR");
   add_switch(verb, arguments.shrink, {"--shrink", "--no-shrink"},
@@ -67,6 +68,8 @@ void add_output_options(CLI::App& verb, HuntArguments& arguments) {
       ->type_name("D");
   verb.add_flag("--pages", arguments.pages, "Write an HTML page of the run beside each reproducer");
   start_group(verb, "Output");
+  verb.add_flag("--details", arguments.details,
+                "Also show each finding's command and drawn settings, the probes, and the speed");
   add_json_option(verb, arguments);
   verb.add_option("--html", arguments.html, "Write an HTML page of the results to FILE")
       ->type_name("FILE");

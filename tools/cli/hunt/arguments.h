@@ -45,6 +45,7 @@ struct HuntArguments {
   bool extremes = false;
   bool sabotage = false;
   bool crash_points = false;
+  bool details = false;
   bool json = false;
   ReportArguments reports;
   SelectionArguments selection;

@@ -50,7 +50,7 @@ Json check_tallies_json(const Hunt& hunt) {
   return rows;
 }
 
-void add_check_tallies(Page& page, const Hunt& hunt) {
+void add_check_tallies(Page& page, const Hunt& hunt, bool details) {
   Tally broken;
   Tally excused;
   Tally not_judged;
@@ -65,7 +65,7 @@ void add_check_tallies(Page& page, const Hunt& hunt) {
     const std::vector<std::string> entries = tally_entries(runs);
     if (!entries.empty()) page.item(label, join_with(entries, ", "));
   };
-  add_item("broken", broken);
+  if (details) add_item("broken", broken);
   add_item("excused", excused);
   add_item("not judged", not_judged);
 }

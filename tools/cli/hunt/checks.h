@@ -33,7 +33,7 @@ std::vector<CheckTally> check_tallies(const Hunt& hunt, size_t scenario);
 // [{"scenario", "name", "pass", "violation", ...}]: the checks that at least one run had.
 Json check_tallies_json(const Hunt& hunt);
 
-// Adds the items "broken", "excused" and "not judged", each only if some check belongs there.
-void add_check_tallies(Page& page, const Hunt& hunt);
+// Adds the items "excused", "not judged" and with `details` "broken", if some check belongs there.
+void add_check_tallies(Page& page, const Hunt& hunt, bool details);
 
 }  // namespace seedbed

@@ -116,27 +116,23 @@ Json evidence_json(const Hunt& hunt) {
   return scenarios;
 }
 
-void add_evidence(Page& page, const Hunt& hunt) {
+void add_evidence(Page& page, const Hunt& hunt, bool details) {
   if (std::ranges::any_of(hunt.result.findings, tells_of_a_bug)) return;
   const TestEvidence evidence = evidence_in(hunt.result.totals().gap_signs);
   if (evidence.nodes.empty()) return;
   std::vector<std::string> roles;
   for (const NodeEvidence& role : evidence_of_roles(evidence))
     roles.push_back(role_evidence_text(role, evidence.has_machines));
-  constexpr size_t kMaxShownRoles = 3;
-  if (const size_t all = roles.size(); all > kMaxShownRoles) {
-    roles.resize(kMaxShownRoles);
-    roles.push_back(fmt::format("{} more in --json and --html", all - kMaxShownRoles));
-  }
-  page.item("evidence", join_with(roles, "; "));
+  for (size_t i = 0; details && i < roles.size(); ++i)
+    page.item(i == 0 ? "evidence" : "", roles[i]);
   if (evidence.writes > 0) {
     page.item("read back", fmt::format("{} of {}, after a fault", count_text(evidence.read_back),
                                        count_text(evidence.writes, "write")));
   }
-  if (const uint64_t ms = evidence.longest_partition_ms; ms > 0)
+  if (const uint64_t ms = evidence.longest_partition_ms; ms > 0 && details)
     page.item("partitions", fmt::format("the longest between asked replicas lasted {}.{} s",
                                         ms / 1000, ms % 1000 / 100));
-  if (evidence.unknown > 0) {
+  if (evidence.unknown > 0 && details) {
     std::string text = count_text(evidence.unknown, "operation");
     if (evidence.unknown_error_count > 0)
       text += fmt::format("; {}x {}", evidence.unknown_error_count, evidence.unknown_error);

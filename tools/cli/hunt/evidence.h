@@ -8,7 +8,7 @@ namespace seedbed {
 
 // An entry for each scenario with programs.
 Json evidence_json(const Hunt& hunt);
-// Adds the short summary for the terminal.
-void add_evidence(Page& page, const Hunt& hunt);
+// Adds what the runs have not exercised, and with `details` also what they have.
+void add_evidence(Page& page, const Hunt& hunt, bool details);
 
 }  // namespace seedbed

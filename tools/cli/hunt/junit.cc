@@ -50,12 +50,13 @@ void add(JUnitCase& known, const Group& group, const Hunt& hunt, const Context& 
     known.message = fmt::format("{}. Reproduce: {}", finding.message, command);
   }
   const std::vector<std::string> drawn = drawn_for(selection, finding);
+  const std::string report = known.name == finding.check ? stored_report(hunt, finding) : "";
   if (known.name == finding.check) known.text += source_text(source_of(hunt, finding));
   known.text += fmt::format(
       "{}, the first is {}{}\n{}\n{}{}\n", count_text(group.count, "seed"), seed_text(finding.seed),
       group.faults.empty() ? "" : fmt::format(", all under {}", join_with(group.faults, ", ")),
-      finding.message, drawn.empty() ? "" : fmt::format("drawn: {}\n", join_with(drawn, ", ")),
-      command);
+      report.empty() ? finding.message : report,
+      drawn.empty() ? "" : fmt::format("drawn: {}\n", join_with(drawn, ", ")), command);
 }
 
 // A finding fails its own case, and that of every other check that broke in the same run.

@@ -5,6 +5,7 @@
 #include "sim/core/check.h"
 #include "tools/cli/hunt/alerts.h"
 #include "tools/cli/hunt/extremes.h"
+#include "tools/cli/hunt/finding_report.h"
 #include "tools/cli/hunt/junit.h"
 #include "tools/cli/hunt/page.h"
 #include "tools/cli/hunt/pages.h"
@@ -46,19 +47,27 @@ int HuntOutcome::publish(Hunt& hunt, const Context& context, const CodeCoverage&
     fmt::print(stderr, "{}: error: {}\n", context.program.name, hunt.result.store_failure);
   }
   write_reproducers(hunt, arguments, context);
-  hunt.records = arguments.record.has_value();
-  hunt.shrinks = arguments.shrink;
+  if (!arguments.json) shrink_first_finding(hunt, arguments, context);
   for (const std::string& path : arguments.reports.paths()) hunt.files.push_back(shell_word(path));
+  // The terminal shows the report of one finding, and the files for CI those of all groups.
+  constexpr size_t kMaxReports = 20;
+  const bool has_files = !arguments.reports.first_given().empty();
+  const size_t reports = has_files ? kMaxReports : arguments.json && !arguments.html ? 0 : 1;
+  for (const Group& group : shown_groups_of(hunt)) {
+    if (hunt.reports.size() == reports) break;
+    const CampaignFinding& first = *group.first;
+    hunt.reports[{first.scenario, first.seed}] = report_of_finding(hunt, first, context);
+  }
   if (arguments.json) {
     Json json = hunt_json(hunt, hunt.options.revision);
     if (arguments.extremes) json["extremes"] = extremes_json(hunt);
     coverage.add_to(json);
     fmt::print("{}", dump(json));
   } else {
-    fmt::print("{}{}{}", hunt_text(hunt, context), arguments.extremes ? extremes_text(hunt) : "",
-               coverage.text());
+    fmt::print("{}{}{}", hunt_text(hunt, arguments.details, context),
+               arguments.extremes ? extremes_text(hunt) : "", coverage.text());
   }
-  if (!arguments.reports.first_given().empty()) {
+  if (has_files) {
     Alerts alerts = alerts_of(hunt, arguments.pages, context);
     alerts.exit_code = exit_code_of(hunt);
     write_report_files(arguments.reports, junit_xml(hunt, context), alerts, context.program);

@@ -24,7 +24,7 @@ Json hunt_page(const Hunt& hunt, const Context& context) {
   return {{"kind", "campaign"},
           {"title",
            fmt::format("{}{}", join_with(names, ", "), mutant.empty() ? "" : "  mutant " + mutant)},
-          {"report", printable_lines(hunt_text(hunt, without_colour))},
+          {"report", printable_lines(hunt_text(hunt, /*details=*/true, without_colour))},
           {"lost", lost_sentences(hunt)},
           {"hunt", std::move(result)}};
 }

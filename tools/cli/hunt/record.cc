@@ -15,6 +15,7 @@
 #include "sim/core/check.h"
 #include "sim/explore/campaign/ledger.h"
 #include "sim/report/text.h"
+#include "sim/run/plan/subject.h"
 #include "sim/run/roles/program_roles.h"
 #include "tools/cli/common/arguments.h"
 #include "tools/cli/common/interrupt.h"
@@ -145,6 +146,35 @@ void write_reproducers(Hunt& hunt, const HuntArguments& arguments, const Context
       file->second = fs::absolute(path).lexically_normal().string();
     }
     finding.reproducer_file = file->second;
+  }
+}
+
+void shrink_first_finding(Hunt& hunt, const HuntArguments& arguments, const Context& context) {
+  constexpr uint64_t kRuns = 60;
+  constexpr std::chrono::seconds kProcessorTime{20};
+  constexpr double kFewestRunsPerSecond = 0.25;
+  const std::vector<Group> groups = shown_groups_of(hunt);
+  if (groups.empty() || arguments.record || arguments.shrink || !hunt.merged.is_null() ||
+      interrupted() || hunt.result.runs_per_core_second() < kFewestRunsPerSecond)
+    return;
+  CampaignFinding& finding = hunt.result.findings.at(
+      static_cast<size_t>(groups.front().first - hunt.result.findings.data()));
+  const Scenario& scenario = hunt.selections[finding.scenario].scenario;
+  if (!subject_of(scenario).has_own_io || finding.shape.empty() || !tells_of_a_bug(finding) ||
+      !can_be_recorded(finding) || finding.check == kCheckerRuns)
+    return;
+  try {
+    const std::string path = finding.reproducer_file.empty()
+                                 ? write_reproducer_of(hunt, finding, arguments, context)
+                                 : finding.reproducer_file;
+    if (path.empty()) return;
+    Cycle(context.driver())
+        .shrink(read_reproducer(path, context),
+                {.time = {kProcessorTime}, .file = path, .runs = kRuns});
+    finding.reproducer = read_file(path);
+    finding.reproducer_file = fs::absolute(path).lexically_normal().string();
+  } catch (const std::runtime_error& error) {
+    fmt::print(stderr, "not shrunk: {}\n", error.what());
   }
 }
 

@@ -36,4 +36,9 @@ std::string extract_command(const Selection& selection, const std::string& store
 void keep_reproducer(Cycle& cycle, Reproducer reproducer, const Selection& selection,
                      const HuntArguments& arguments, const Context& context, int number = 1);
 
+// Few of the faults in a run of real servers matter. For the report, a short search removes others
+// from the first finding, which then has a reproducer in the default folder. It does nothing if
+// the arguments ask for reproducers, or if the runs are too slow. Blocks.
+void shrink_first_finding(Hunt& hunt, const HuntArguments& arguments, const Context& context);
+
 }  // namespace seedbed

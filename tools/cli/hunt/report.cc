@@ -9,7 +9,9 @@
 #include "sim/core/join.h"
 #include "sim/driver/outcome.h"
 #include "sim/explore/campaign/groups.h"
+#include "sim/explore/expectation.h"
 #include "sim/explore/explorers/explorer.h"
+#include "sim/fault/catalogue.h"
 #include "sim/guest/guest.h"
 #include "sim/report/sections.h"
 #include "sim/report/text.h"
@@ -85,13 +87,6 @@ std::string headline(const Hunt& hunt, const Terminal& terminal) {
   return verdict_text("pass", terminal);
 }
 
-// Lists the entries of `tally` with their counts, rarest first, in about `lines` lines.
-std::string rarest_first(Tally tally, size_t lines) {
-  std::stable_sort(tally.begin(), tally.end(),
-                   [](const auto& a, const auto& b) { return a.second < b.second; });
-  return list_text(tally_entries(tally), lines * (report_width() - 14) - 20 * lines);
-}
-
 // A message may have several lines, such as where two runs diverged and the preceding events.
 void add_message(Page& page, const std::string& message) {
   constexpr int kMostLines = 24;
@@ -104,7 +99,22 @@ void add_message(Page& page, const std::string& message) {
   }
 }
 
-void add_group(Page& page, const Hunt& hunt, const Group& group) {
+// The command that repeats the finding from the folder in which the user has started the hunt.
+std::string line_as_called(const Hunt& hunt, CampaignFinding finding, const Context& context) {
+  Selection selection = hunt.selections[finding.scenario];
+  selection.program = context.called;
+  if (!finding.reproducer_file.empty())
+    finding.reproducer_file = std::filesystem::proximate(finding.reproducer_file).string();
+  return reproduce_line(selection, finding);
+}
+
+// "seed 9", or "raft/crashes seed 9" in a hunt of several scenarios.
+std::string place_of_finding(const Hunt& hunt, const CampaignFinding& finding) {
+  const std::string& scenario = hunt.selections[finding.scenario].scenario.name;
+  return (hunt.selections.size() == 1 ? "" : scenario + " ") + name_of_run(finding);
+}
+
+void add_group(Page& page, const Hunt& hunt, const Group& group, bool details) {
   const CampaignFinding& finding = *group.first;
   const Selection& selection = hunt.selections[finding.scenario];
   page.blank();
@@ -119,51 +129,45 @@ void add_group(Page& page, const Hunt& hunt, const Group& group) {
                                : fmt::format(", all under {}", join_with(group.faults, ", "))));
   add_message(page, fmt::format("{}: {}", name_of_run(finding), finding.message));
   const std::vector<std::string> drawn = drawn_for(selection, finding);
-  if (!drawn.empty()) page.hanging("    drawn: ", join_with(drawn, ", "));
+  if (details && !drawn.empty()) page.hanging("    drawn: ", join_with(drawn, ", "));
   if (group.checks.size() > 1) {
     page.paragraph(4, "noticed by " + list_text(tally_entries(group.checks), report_width() - 16));
   }
   page.line("    " + reproduce_line(selection, finding));
 }
 
-// Adds as many findings as fit on a screen.
-void add_findings(Page& page, const Hunt& hunt) {
-  constexpr size_t kMostLines = 20;
-  std::vector<Group> groups = groups_of(hunt);
-  // Inconclusive runs must not push a rare violation off the screen.
-  std::stable_partition(groups.begin(), groups.end(),
-                        [](const Group& group) { return tells_of_a_bug(*group.first); });
-  size_t shown = 0;
-  for (size_t lines = 0; shown < groups.size(); ++shown) {
-    Page one;
-    add_group(one, hunt, groups[shown]);
-    const std::string text = one.take();
-    lines += static_cast<size_t>(std::count(text.begin(), text.end(), '\n'));
-    if (shown > 0 && lines > kMostLines) break;
-    page.append(text);
+// The first group has its report, or else its message and its command. Each other one has a line.
+void add_findings(Page& page, const Hunt& hunt, const std::vector<Group>& groups, bool details) {
+  constexpr size_t kMaxGroups = 10;
+  const std::string report = groups.empty() ? "" : stored_report(hunt, *groups.front().first);
+  if (!report.empty()) page.append('\n' + report);
+  for (size_t i = 0; i < groups.size(); ++i) {
+    const CampaignFinding& finding = *groups[i].first;
+    if (details || (i == 0 && report.empty())) add_group(page, hunt, groups[i], details);
+    if (details || i == 0 || i >= kMaxGroups) continue;
+    const std::string line = fmt::format(
+        "{} ({}): {}: {}", place_of_finding(hunt, finding), count_text(groups[i].count, "run"),
+        tells_of_a_bug(finding) && !finding.check.empty() ? finding.check : finding.verdict,
+        plain(finding.message));
+    page.line(fmt::format("{}  {:<12}{}", i == 1 ? "\n" : "", i == 1 ? "also found" : "",
+                          cut(line, report_width() - 14)));
   }
-  if (shown == groups.size()) return;
-  page.blank();
-  page.line(fmt::format("  and {} more kinds (--json names them all)", groups.size() - shown));
+  if (!details && groups.size() > kMaxGroups)
+    page.item("", fmt::format("and {} more, which --details lists", groups.size() - kMaxGroups));
 }
 
 std::string verdicts_text(const EndingCounts& endings) {
-  std::string text;
-  for (const auto& [name, count] : endings.tally()) {
-    if (count == 0) continue;
-    text += fmt::format("{}{} {}", text.empty() ? "" : ", ", name, count_text(count));
-  }
-  return text;
+  return join_with(tally_entries(endings.tally()), ", ");
 }
 
-// Adds the number of seeds that earlier hunts ran, and the path of the store.
+// Adds the number of seeds that earlier hunts ran.
 void add_store(Page& page, const Hunt& hunt) {
   const CampaignResult& result = hunt.result;
   if (result.runs_before > 0) {
     const bool endless = hunt.options.seeds >= kEndlessSeeds;
-    page.item("before",
+    page.item("skipped",
               fmt::format(
-                  "{}{} were run before", count_text(result.runs_before),
+                  "{}{}, which earlier hunts have run", count_text(result.runs_before),
                   endless ? " seeds" : fmt::format(" of {}", count_text(result.planned, "seed"))));
   }
   const ScenarioTotals totals = result.totals();
@@ -181,7 +185,6 @@ void add_store(Page& page, const Hunt& hunt) {
     page.item("overlap", fmt::format("stores share seeds, so faults, probes and speed leave out {}",
                                      count_text(totals.runs_not_summed, "run")));
   }
-  if (!hunt.store.empty()) page.verbatim("store", hunt.store);
 }
 
 // Adds the lowest share of successful operations in a run. For several scenarios, see --json.
@@ -190,9 +193,10 @@ void add_served(Page& page, const Hunt& hunt) {
   if (hunt.selections.size() > 1 || least.ok == UINT64_MAX || least.planned == 0) return;
   const Scenario scenario = resolve(hunt.selections.front().scenario, least.seed);
   if (has_own_workload(scenario.data)) return;  // no number of operations is planned
-  page.item("served", fmt::format("at least {} % of the operations in each run; {} % are required",
-                                  std::min<uint64_t>(least.ok * 100 / least.planned, 100),
-                                  VALUE_OR_DEFAULT(scenario.data.workload(), minimum_ok_percent)));
+  page.item("served",
+            fmt::format("{} % of the operations succeeded in the worst run; a pass needs {} %",
+                        std::min<uint64_t>(least.ok * 100 / least.planned, 100),
+                        VALUE_OR_DEFAULT(scenario.data.workload(), minimum_ok_percent)));
 }
 
 Json served_json(const Hunt& hunt) {
@@ -337,6 +341,18 @@ std::vector<Group> groups_of(const Hunt& hunt) {
   return group_findings(hunt.result.findings, kinship);
 }
 
+std::vector<Group> shown_groups_of(const Hunt& hunt) {
+  std::vector<Group> groups = groups_of(hunt);
+  std::stable_partition(groups.begin(), groups.end(),
+                        [](const Group& one) { return tells_of_a_bug(*one.first); });
+  return groups;
+}
+
+std::string stored_report(const Hunt& hunt, const CampaignFinding& finding) {
+  const auto report = hunt.reports.find({finding.scenario, finding.seed});
+  return report == hunt.reports.end() ? "" : report->second;
+}
+
 std::string why_it_failed(const Hunt& hunt) {
   const CampaignResult& result = hunt.result;
   if (!result.failure.empty()) return result.failure;
@@ -381,21 +397,76 @@ std::string seeds_text(const Hunt& hunt) {
 
 namespace {
 
-void add_coverage(Page& page, const Hunt& hunt) {
-  const ScenarioTotals totals = hunt.result.totals();
-  const std::string faults = rarest_first(totals.faults, 3);
+std::string rarest_first(Tally tally, size_t lines) {
+  std::ranges::stable_sort(tally, {}, &Tally::value_type::second);
+  return list_text(tally_entries(tally), lines * (report_width() - 24));
+}
+
+void add_faults(Page& page, const Hunt& hunt) {
+  const Tally fired = hunt.result.totals().faults;
+  const std::string faults = rarest_first(fired, 3);
   page.item("faults", faults.empty() ? "none fired" : faults);
+  std::map<FaultGroup, uint64_t> by_group;
+  size_t untried = 0;
+  for (const FaultInfo& fault : fault_catalogue()) {
+    if (fault.group == FaultGroup::kApplication &&
+        !subject_of(hunt.selections.front().scenario).has_own_io)
+      continue;
+    by_group[fault.group] += count_of(fired, fault.name);
+    untried += count_of(fired, fault.name) == 0 ? 1 : 0;
+  }
+  std::vector<std::string_view> groups;
+  for (const auto& [group, times] : by_group) {
+    if (times == 0) groups.push_back(to_string(group));
+  }
+  if (faults.empty() || untried == 0) return;
+  std::string absent = join_with(groups, ", ");
+  if (groups.size() > 1) absent.replace(absent.rfind(','), 1, " and");
+  page.item("not tried",
+            fmt::format("{} other kinds of fault{}", untried,
+                        groups.empty() ? "" : fmt::format(", among them all {} faults", absent)));
+}
+
+void add_statistics(Page& page, const Hunt& hunt) {
+  const CampaignResult& result = hunt.result;
+  add_strategies(page, hunt);
+  add_served(page, hunt);
   // If programs have their own probes, omit the others, which only describe how they were run.
-  Tally probes = totals.probes;
-  std::erase_if(probes, [](const auto& probe) { return !is_goal(probe.first); });
-  if (probes.empty()) probes = totals.probes;
-  std::erase_if(probes, [](const auto& probe) { return is_hidden_crash(probe.first); });
-  if (probes.empty()) return;
-  const auto reached = std::count_if(probes.begin(), probes.end(),
-                                     [](const auto& probe) { return probe.second > 0; });
-  page.item("probes", reached == 0 ? "none reached"
-                                   : fmt::format("{} reached; the rarest: {}", reached,
-                                                 rarest_first(probes, 3)));
+  Tally probes = result.totals().probes;
+  if (std::ranges::any_of(probes, [](const auto& probe) { return is_goal(probe.first); }))
+    std::erase_if(probes, [](const auto& probe) { return !is_goal(probe.first); });
+  std::erase_if(
+      probes, [](const auto& probe) { return probe.second == 0 || is_hidden_crash(probe.first); });
+  if (!probes.empty())
+    page.item("probes",
+              fmt::format("{} reached; the rarest: {}", probes.size(), rarest_first(probes, 3)));
+  if (runs_twice(hunt) > 0) {
+    page.item(
+        "repeated",
+        fmt::format("{}; {} differed", count_text(runs_twice(hunt), "seed"),
+                    result.nondeterministic == 0 ? "none" : count_text(result.nondeterministic)));
+  }
+  const double speed = result.runs_per_core_second();
+  page.item("speed", fmt::format("{} events, {:.{}f} runs per core-second",
+                                 count_text(result.totals().events), speed,
+                                 speed < 1    ? 2
+                                 : speed < 10 ? 1
+                                              : 0));
+  add_estimate(page, hunt);
+  if (!hunt.store.empty()) page.verbatim("store", hunt.store);
+}
+
+// "All 20 runs passed, in 3s."
+std::string outcome_sentence(const Hunt& hunt) {
+  const CampaignResult& result = hunt.result;
+  const std::string time =
+      result.elapsed < 10s
+          ? fmt::format("{:.1f}s", std::chrono::duration<double>(result.elapsed).count())
+          : duration_text(std::chrono::duration_cast<std::chrono::seconds>(result.elapsed));
+  const std::string took = hunt.merged.is_null() ? fmt::format(" The hunt took {}.", time) : "";
+  if (result.runs == 0) return "No run has ended." + took;
+  if (result.endings[Verdict::kPass] == result.runs) return "Every run passed." + took;
+  return fmt::format("The runs ended as: {}.{}", verdicts_text(result.endings), took);
 }
 
 // A guided hunt with four times as many runs.
@@ -417,24 +488,7 @@ std::vector<NextStep> steps_after(const Hunt& hunt, const Context& context) {
   const CampaignResult& result = hunt.result;
   std::vector<NextStep> steps;
   if (result.interrupted || has_failed(result)) return steps;
-  const auto found = std::find_if(result.findings.begin(), result.findings.end(), tells_of_a_bug);
-  if (found != result.findings.end() && can_be_recorded(*found)) {
-    const Selection& selection = hunt.selections[found->scenario];
-    if (selection.scenario.data.real_time() || hunt.shrinks) return steps;
-    if (!found->reproducer_file.empty()) {
-      const std::string file =
-          shell_word(std::filesystem::proximate(found->reproducer_file).string());
-      return {{fmt::format("{} shrink {} --out small.repro", context.called, file),
-               "remove what the failure does not need"}};
-    }
-    if (hunt.records) return steps;
-    steps.push_back({fmt::format("{} run {} --seed {} --record run.repro", context.called,
-                                 selection.arguments, seed_text(found->seed)),
-                     "save a reproducer of the failing run"});
-    steps.push_back({fmt::format("{} shrink run.repro --out small.repro", context.called),
-                     "remove what the failure does not need"});
-    return steps;
-  }
+  if (is_caught(hunt)) return steps;
   const Scenario& scenario = hunt.selections.front().scenario;
   if (!scenario.mutant.empty() && is_kept(scenario.mutant, context)) {
     steps.push_back({fmt::format("{} replay {}", context.called, scenario.mutant),
@@ -479,51 +533,58 @@ std::string how_to_go_on(const Hunt& hunt) {
 
 }  // namespace
 
-std::string hunt_text(const Hunt& hunt, const Context& context) {
+std::string hunt_text(const Hunt& hunt, bool details, const Context& context) {
   const CampaignResult& result = hunt.result;
-  std::string names;
-  for (const Selection& selection : hunt.selections) {
-    names += (names.empty() ? "" : " ") + selection.scenario.name;
-  }
+  const std::vector<Group> groups = shown_groups_of(hunt);
+  const CampaignFinding* const shown =
+      groups.empty() || stored_report(hunt, *groups.front().first).empty() ? nullptr
+                                                                           : groups.front().first;
+  std::vector<std::string> names;
+  for (const Selection& selection : hunt.selections) names.push_back(selection.scenario.name);
   const std::string& mutant = hunt.selections.front().scenario.mutant;
+  // A hunt that ended early has not run the seeds that it was given.
+  std::string runs = count_text(result.runs, "run");
+  if (result.runs == result.planned || !is_caught(hunt)) runs += ", seeds " + seeds_text(hunt);
+  if (shown != nullptr) {
+    runs = place_of_finding(hunt, *shown) +
+           (result.runs == 1
+                ? ""
+                : fmt::format("; {} of {} failed like it", count_text(groups.front().count),
+                              count_text(result.runs, "run")));
+  }
   Page page;
   const std::string word = headline(hunt, Terminal());
-  page.hanging(
-      word + "  ",
-      fmt::format("{}{}  {}, seeds {}{}", names, mutant.empty() ? "" : "  mutant " + mutant,
-                  count_text(result.runs, "run"), seeds_text(hunt), manner_text(hunt)));
-  qualifications(page, *hunt.selections.front().scenario.protocol, result.totals().probes);
-  add_findings(page, hunt);
+  page.hanging(word + "  ",
+               fmt::format("{}{}  {}{}", join_with(names, " "),
+                           mutant.empty() ? "" : "  mutant " + mutant, runs, manner_text(hunt)));
+  const bool has_summary = shown == nullptr || details;
+  if (has_summary) page.paragraph(2, outcome_sentence(hunt));
+  if (shown == nullptr)
+    qualifications(page, *hunt.selections.front().scenario.protocol, result.totals().probes);
+  add_findings(page, hunt, groups, details);
   page.blank();
   for (size_t i = 0; i < std::min(result.lost.size(), kLostShown); ++i) {
     page.item("lost", lost_sentence(hunt, result.lost[i]));
     page.verbatim("", hunt.selections[result.lost[i].scenario].reproduce(result.lost[i].first));
   }
-  for (const std::string& sentence : result.missing) page.item("missing", sentence);
-  page.item("verdicts", result.runs == 0 ? "none" : verdicts_text(result.endings));
-  add_strategies(page, hunt);
-  add_served(page, hunt);
-  for (const std::string& sentence : busy_clients_in(result.totals().gap_signs))
-    page.item("skipped", sentence);
-  add_controls(page, hunt);
-  add_evidence(page, hunt);
+  if (has_summary) {
+    for (const std::string& sentence : result.missing) page.item("missing", sentence);
+    add_faults(page, hunt);
+    for (const std::string& sentence : busy_clients_in(result.totals().gap_signs))
+      page.item("skipped", sentence);
+    add_controls(page, hunt);
+    add_evidence(page, hunt, details);
+    add_check_tallies(page, hunt, details);
+  }
   add_store(page, hunt);
-  add_check_tallies(page, hunt);
-  add_coverage(page, hunt);
-  page.item("run twice", fmt::format("{}, {} of them differed", count_text(runs_twice(hunt)),
-                                     count_text(result.nondeterministic)));
-  const std::string wall =
-      duration_text(std::chrono::duration_cast<std::chrono::seconds>(result.elapsed));
-  const double speed = result.runs_per_core_second();
-  const int decimals = speed < 1 ? 2 : speed < 10 ? 1 : 0;
-  page.item("speed", fmt::format("{} events, {:.{}f} runs per core-second{}",
-                                 count_text(result.totals().events), speed, decimals,
-                                 hunt.merged.is_null() ? ", " + wall : ""));
-  add_estimate(page, hunt);
-  for (const std::string& file : hunt.files) page.verbatim("written", file);
+  if (details) add_statistics(page, hunt);
+  const std::string next = shown == nullptr ? "" : line_as_called(hunt, *shown, context);
+  for (const std::string& file : hunt.files) {
+    if (!next.ends_with(file)) page.verbatim("written", file);
+  }
   if (result.interrupted) page.item("to go on", how_to_go_on(hunt));
-  const std::vector<NextStep> steps = steps_after(hunt, context);
-  if (!steps.empty()) {
+  if (shown != nullptr) page.verbatim("next:", next + " --details");
+  if (const std::vector<NextStep> steps = steps_after(hunt, context); !steps.empty()) {
     page.blank();
     next_steps(page, steps);
   }

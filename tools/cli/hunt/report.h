@@ -1,6 +1,7 @@
 // What a hunt found, as text and as JSON.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -25,15 +26,17 @@ struct Hunt {
   Json merged{};  // what only `merge` reports in JSON; null in a hunt
   bool gaps_are_warnings = false;
   std::vector<ControlRecords> controls{};  // by scenario
-  bool records = false;                    // reproducers are written after the report
-  bool shrinks = false;                    // reproducers are shrunk after the report
+  // From report_of_finding(), by scenario and seed.
+  std::map<std::pair<size_t, uint64_t>, std::string> reports{};
 };
 
 // Whether an explorer other than the uniform one chose the runs.
 bool is_guided(const Hunt& hunt);
 
 Json hunt_json(const Hunt& hunt, std::string_view revision);
-std::string hunt_text(const Hunt& hunt, const Context& context);
+std::string hunt_text(const Hunt& hunt, bool details, const Context& context);
+// What was seen, what was due and what led to it; empty unless the hunt has that report.
+std::string stored_report(const Hunt& hunt, const CampaignFinding& finding);
 
 // The reason why the hunt failed, as a sentence. Empty if it did not fail.
 std::string why_it_failed(const Hunt& hunt);
@@ -42,6 +45,8 @@ std::vector<std::string> lost_sentences(const Hunt& hunt);
 
 // The findings, grouped by probable bug.
 std::vector<Group> groups_of(const Hunt& hunt);
+// The same in the order of a report, where bugs come before inconclusive runs.
+std::vector<Group> shown_groups_of(const Hunt& hunt);
 
 // The command that reproduces the finding.
 std::string reproduce_line(const Selection& selection, const CampaignFinding& finding);

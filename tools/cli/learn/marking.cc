@@ -14,6 +14,8 @@
 #include "sim/explore/reproducer/replay/limit_endings.h"
 #include "sim/explore/twice.h"
 #include "sim/guest/run_state.h"
+#include "sim/report/answers.h"
+#include "sim/report/run_input.h"
 #include "sim/report/text.h"
 #include "sim/run/roles/program_roles.h"
 #include "tools/cli/common/selection.h"
@@ -129,12 +131,17 @@ Mark describe_failure(const Scenario& scenario, const RunResult& result, const A
     move_programs(reproducer.scenario.data, attempt, kCopyFolder);
     mark.set_reproducer(to_text(reproducer));
   }
-  // Do not shrink the run of a crashed or hung program: it adds nothing, and each hang is slow.
-  if (options.explain_in_lines == 0 || mark.check() == "ProgramRuns" || mark.is_error() ||
-      result.verdict == Verdict::kInconclusive)
+  if (options.explain_in_lines == 0 || mark.is_error() || result.verdict == Verdict::kInconclusive)
     return mark;
-  std::unique_ptr<SmallRun> small = explain(scenario, result, context);
-  if (small == nullptr) small = std::make_unique<SmallRun>(recorded(), context);
+  // The run of a crashed or hung program is not repeated: it adds nothing, and each hang is slow.
+  if (mark.check() == "ProgramRuns") {
+    if (!mark.wrote_files())
+      mark.set_explanation(answers_text(input_of_run(scenario, result, {}, nullptr), false));
+    return mark;
+  }
+  std::unique_ptr<ShownRun> small = small_run_of(scenario, result, context);
+  if (small == nullptr)
+    small = std::make_unique<ShownRun>(recorded(), true, result.reason_check, context);
   mark.set_explanation(
       render_brief(small->input(), options.explain_in_lines, {.colour = context.terminal.colour}));
   return mark;

@@ -21,10 +21,9 @@ void add_marking_options(CLI::App& word, LearnArguments& arguments, CLI::Option*
   word.add_option("--seeds", arguments.seeds, "Run N seeds of each scenario [set by the exercise]")
       ->type_name("N");
   start_group(word, "Workers and limits");
-  word.add_option("--jobs", arguments.jobs,
+  word.add_option("--workers,--jobs", arguments.jobs,
                   "When grading several solutions, grade N at once [one for each core]")
-      ->type_name("N")
-      ->needs(exercise);
+      ->type_name("N");
   word.add_option("--build-limit", arguments.build_limit,
                   "The processor time that one build may take [2m]")
       ->type_name("TIME")

@@ -15,8 +15,10 @@
 #include "sim/core/join.h"
 #include "sim/core/strings.h"
 #include "sim/driver/load/scenario_files.h"
+#include "sim/run/suggest.h"
 #include "tools/cli/common/verb.h"
 #include "tools/cli/help.h"
+#include "tools/cli/slips/meant_command.h"
 
 namespace seedbed::maelstrom {
 namespace {
@@ -354,6 +356,11 @@ std::optional<TestRequest> parse_test_flags(const std::vector<std::string>& argu
     fmt::print("{}", app.help());
     return std::nullopt;
   } catch (const CLI::ParseError& error) {
+    for (const std::string& extra : app.remaining()) {
+      if (extra.starts_with('-'))
+        throw ConfigError(unknown_name("option", extra, options_like(extra, app),
+                                       "seedbed maelstrom test --help"));
+    }
     throw ConfigError(fmt::format("{} (seedbed maelstrom test --help)", error.what()));
   }
   request.settings = parse_settings(flags);

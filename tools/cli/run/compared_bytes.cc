@@ -28,9 +28,10 @@ std::string note_on_bytes(const ByteComparison& bytes) {
 
 }  // namespace
 
-std::string ComparedBytes::text() const {
+std::string ComparedBytes::text(bool details) const {
   if (!subject_of(scenario).is_users_code) return "";
   const std::string note = note_on_bytes(bytes);
+  if (!details && !lacks_digest && note.empty()) return "";
   return fmt::format(
       "  compared    {}{}\n{}", join_with(compared_parts(*this), ", "),
       lacks_digest ? " only: the file has no digest of what was sent, written and printed" : "",

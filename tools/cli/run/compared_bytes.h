@@ -10,7 +10,7 @@ namespace seedbed {
 
 struct ComparedBytes {
   // The line `compared`, and a line for a difference that is only a note. Empty without programs.
-  std::string text() const;
+  std::string text(bool details) const;
   // Adds the field `comparison`, unless there are no programs.
   void add_to(Json& json) const;
 

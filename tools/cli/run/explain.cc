@@ -1,8 +1,6 @@
 #include "tools/cli/run/explain.h"
 
 #include <fmt/format.h>
-#include <sys/fcntl.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <chrono>
@@ -30,6 +28,7 @@
 #include "tools/cli/common/interrupt.h"
 #include "tools/cli/common/json.h"
 #include "tools/cli/common/page_file.h"
+#include "tools/cli/common/progress.h"
 #include "tools/cli/common/reproducers.h"
 #include "tools/cli/common/selection.h"
 #include "tools/cli/common/text.h"
@@ -47,6 +46,7 @@ struct ExplainArguments {
   std::optional<std::string> effort;
   std::optional<std::string> html;
   std::optional<std::string> passing;
+  bool details = false;
   bool json = false;
   SelectionArguments selection;
 };
@@ -97,36 +97,6 @@ ExplainSubject subject_of(const ExplainArguments& arguments, const Context& cont
   return {.reproducer = {.scenario = selection.scenario, .seed = seed},
           .reproduce = selection.reproduce(seed)};
 }
-
-// On a terminal one line that is rewritten; elsewhere a line every ten seconds. The searches call
-// it in processes whose stderr is closed, so it has a descriptor of its own.
-class SearchProgress {
- public:
-  explicit SearchProgress(const Terminal& terminal) : moving_(terminal.moving_progress) {}
-  ~SearchProgress() {
-    if (moving_) print("\r\x1b[K");
-    close(descriptor_);
-  }
-  SearchProgress(const SearchProgress&) = delete;
-  SearchProgress& operator=(const SearchProgress&) = delete;
-
-  void show(std::string_view search, uint64_t runs) {
-    const auto now = std::chrono::steady_clock::now();
-    if (now - shown_ < (moving_ ? 100ms : 10'000ms)) return;
-    shown_ = now;
-    const std::string line = fmt::format("explaining: {}, {} runs", search, runs);
-    print(moving_ ? fmt::format("\r{}\x1b[K", line) : line + "\n");
-  }
-
- private:
-  void print(std::string_view text) const {
-    [[maybe_unused]] const ssize_t written = write(descriptor_, text.data(), text.size());
-  }
-
-  bool moving_;
-  int descriptor_ = fcntl(STDERR_FILENO, F_DUPFD_CLOEXEC, 0);
-  std::chrono::steady_clock::time_point shown_ = std::chrono::steady_clock::now();
-};
 
 double ms_of(int64_t nanoseconds) { return static_cast<double>(nanoseconds) / 1e6; }
 double ms_of(Time time) { return ms_of(nanoseconds(time)); }
@@ -315,8 +285,10 @@ int explain_subject(const ExplainArguments& arguments, const Context& context) {
       std::chrono::ceil<std::chrono::milliseconds>(deadline - std::chrono::steady_clock::now());
   FailureAnalysis explanation;
   {
-    SearchProgress progress(context.terminal);
-    options.progress = [&](std::string_view search, uint64_t runs) { progress.show(search, runs); };
+    StatusLine progress(context.terminal);
+    options.progress = [&](std::string_view search, uint64_t runs) {
+      progress.show(fmt::format("explaining: {}, {} runs", search, runs));
+    };
     explanation = explain_failure(runner, run, options);
   }
   const Reproducer& failing = run.reproducer;
@@ -338,7 +310,8 @@ int explain_subject(const ExplainArguments& arguments, const Context& context) {
   const Json json = explanation_json(run, explanation, account);
   fmt::print("{}", arguments.json ? dump(json)
                                   : render_account(account, run, explanation,
-                                                   {.colour = context.terminal.colour}));
+                                                   {.colour = context.terminal.colour,
+                                                    .details = arguments.details}));
   page.write(failing.scenario, run.result, trace, context,
              {.script = &failing.script, .reproduce = subject.reproduce, .explanation = json});
   if (passing) {
@@ -379,6 +352,8 @@ void add_explain(CLI::App& app, const Context& context, Command* chosen) {
       ->type_name("N");
   arguments->selection.add_to(verb);
   start_group(verb, "Output");
+  verb.add_flag("--details", arguments->details,
+                "Also show the run without each fault, its events, and the nearest passing run");
   verb.add_flag("--json", arguments->json, "Print the result as one JSON object");
   verb.add_option("--html", arguments->html,
                   "Write an HTML page of the run and its explanation to FILE")

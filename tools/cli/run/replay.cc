@@ -121,8 +121,9 @@ void print(const Replayed& replayed, SameCode same, const RecordedRun& recorded,
   if (!is_brief) replay(reader, {&log});
   // The given trace shows this run only if the two are the same.
   const std::string trace = replayed.differs() ? "" : shell_word(arguments.trace);
-  const ReportFacts facts{
+  ReportFacts facts{
       .events = log.events(),
+      .reproduce = fmt::format("{} replay {}", context.called, shell_word(arguments.typed)),
       .trace_path = arguments.new_trace ? shell_word(*arguments.new_trace) : trace,
       .script = script_of(recorded),
       .details = arguments.details};
@@ -145,20 +146,22 @@ void print(const Replayed& replayed, SameCode same, const RecordedRun& recorded,
     fmt::print("{}", dump(json));
     return;
   }
+  facts.remarks = stale_text(recorded.scenario, replayed.result) +
+                  fmt::format("  replay      {}\n{}", explanation(replayed, same),
+                              compared.text(arguments.details));
+  if (recorded.revision != revision)
+    facts.remarks +=
+        fmt::format("  revision    {} here, {} in the trace\n", revision, recorded.revision);
   if (is_brief) {
     Page page;
     page.line(fmt::format("{}  {}", verdict_text("pass", context.terminal),
                           plain(run_name(replayed.result))));
     drawn_configuration(page, replayed.result);
     if (arguments.new_trace) page.verbatim("trace", facts.trace_path);
-    fmt::print("{}{}", page.take(), expectation_text(recorded.scenario, replayed.result));
+    fmt::print("{}{}{}", page.take(), expectation_text(recorded.scenario, replayed.result),
+               facts.remarks);
   } else {
     fmt::print("{}", result_text(recorded.scenario, replayed.result, facts, context));
-  }
-  fmt::print("{}", stale_text(recorded.scenario, replayed.result));
-  fmt::print("  replay      {}\n{}", explanation(replayed, same), compared.text());
-  if (recorded.revision != revision) {
-    fmt::print("  revision    {} here, {} in the trace\n", revision, recorded.revision);
   }
   if (!replayed.differs()) return;
   std::vector<std::string> causes = replayed.differences.lines();
@@ -208,7 +211,8 @@ int replay_trace(const ReplayArguments& arguments, const std::string& content, O
 }
 
 int replay_file(ReplayArguments arguments, const Context& context) {
-  arguments.trace = find_reproducer(arguments.trace, context);
+  arguments.typed = arguments.trace;
+  arguments.trace = find_reproducer(arguments.typed, context);
   const std::string content = read_run_file(arguments.trace);
   std::unique_ptr<OutputFile> trace;
   if (arguments.new_trace) trace = std::make_unique<OutputFile>(*arguments.new_trace);

@@ -15,6 +15,7 @@
 #include "tools/cli/common/from_outside.h"
 #include "tools/cli/common/json.h"
 #include "tools/cli/common/page_file.h"
+#include "tools/cli/common/progress.h"
 #include "tools/cli/common/reproducers.h"
 #include "tools/cli/common/secret_warning.h"
 #include "tools/cli/common/selection.h"
@@ -39,7 +40,8 @@ struct ShownReplay {
       const CrashReport report =
           report_crash(shown.scenario, shown.seed, again, context, arguments.json);
       const RunOptions options{.watchers = {&watcher}, .script = &shown.script};
-      const Scenario watched = observers.watching(shown.scenario);
+      RunProgress progress(context.terminal);
+      const Scenario watched = observers.watching(progress.watching(shown.scenario, "the replay"));
       Runner runner;
       result = arguments.html || arguments.new_trace
                    ? record_run(
@@ -63,10 +65,10 @@ std::string remark_on_built_in(const Reproducer& reproducer, const RunResult& re
   // Nearly every revision changes some detail of a run, which does not concern the reader.
   if (reproducer.revision != context.program.revision && result.stale.empty() &&
       !reproducer.check.empty() && shows(result, reproducer))
-    return "the recorded faults, with the recorded failure";
+    return "the same failure under the recorded faults";
   return reproducer.revision == context.program.revision
-             ? "another run than was recorded: the file has been changed since"
-             : "another run than was recorded, with revision " + reproducer.revision;
+             ? "not the recorded run: the file has been changed since"
+             : "not the recorded run, which is of revision " + reproducer.revision;
 }
 
 // What the run says about the reproducer itself. `found` is set for users' programs.
@@ -116,7 +118,7 @@ std::vector<NextStep> next_steps_after(const Reproducer& reproducer, Verdict ver
 }
 
 void print_replay(const Reproducer& recorded, const ShownReplay& shown,
-                  const std::optional<Reproduction>& found, const ReportFacts& facts,
+                  const std::optional<Reproduction>& found, ReportFacts facts,
                   const ReplayArguments& arguments, const Context& context) {
   const Scenario& scenario = shown.reproducer.scenario;
   const RunResult& result = shown.result;
@@ -124,9 +126,9 @@ void print_replay(const Reproducer& recorded, const ShownReplay& shown,
                                .bytes = found ? found->bytes : ByteComparison(),
                                .lacks_digest = recorded.output.light_hash() == 0};
   if (!arguments.json) {
-    const std::string remarks = remarks_on_replay(recorded, result, found, context);
-    return fmt::print("{}{}{}", result_text(scenario, result, facts, context), remarks,
-                      compared.text());
+    facts.remarks =
+        remarks_on_replay(recorded, result, found, context) + compared.text(facts.details);
+    return fmt::print("{}", result_text(scenario, result, facts, context));
   }
   Json json = result_json(result, context.program.revision);
   json["faults"] = to_json(result.faults);
@@ -174,10 +176,11 @@ int replay_reproducer(const ReplayArguments& arguments, const std::string& conte
                      RepeatRecordedRun{arguments.overlays}, context.driver());
   const Reproducer& recorded = ready.reproducer;
   require_servers(recorded.scenario, arguments.trace);
-  const std::string file = shell_word(std::filesystem::absolute(arguments.trace).string());
-  std::string again = fmt::format("{} replay {}", shell_word(context.command()), file);
+  const std::string file = shell_word(arguments.typed);
+  std::string overlays;
   for (const std::string& path : arguments.overlays)
-    again += " --overlay " + shell_word(std::filesystem::absolute(path).string());
+    overlays += " --overlay " + shell_word(std::filesystem::absolute(path).string());
+  const std::string again = replay_command(arguments.trace, context) + overlays;
   std::optional<Reproduction> found;
   std::optional<ShownReplay> shown(std::in_place, recorded, arguments, again, context);
   if (subject_of(recorded.scenario).is_users_code) {
@@ -195,7 +198,7 @@ int replay_reproducer(const ReplayArguments& arguments, const std::string& conte
   const Reproducer& reproducer = shown->reproducer;
   const ReportFacts facts{
       .events = shown->log.events(),
-      .reproduce = again,
+      .reproduce = fmt::format("{} replay {}{}", context.called, file, overlays),
       .trace_path = arguments.new_trace ? shell_word(*arguments.new_trace) : "",
       .passes_without = reproducer.passes_without,
       .next = found && found->nearby

@@ -13,7 +13,8 @@ namespace seedbed {
 
 // As typed.
 struct ReplayArguments {
-  std::string trace;  // or a reproducer
+  std::string typed;  // a file, or the name of a kept reproducer
+  std::string trace;  // the file that it names, which may be a reproducer
   std::optional<std::string> new_trace;
   std::optional<std::string> html;
   std::optional<std::string> keep_files;

@@ -10,7 +10,6 @@
 #include "sim/explore/expectation.h"
 #include "sim/explore/record.h"
 #include "sim/explore/reproducer/replay/byte_comparison.h"
-#include "sim/explore/reproducer/small_run.h"
 #include "sim/report/event_log.h"
 #include "sim/report/waits.h"
 #include "sim/run/gaps/futile_faults.h"
@@ -23,6 +22,7 @@
 #include "tools/cli/common/json.h"
 #include "tools/cli/common/page_file.h"
 #include "tools/cli/common/partial_program.h"
+#include "tools/cli/common/progress.h"
 #include "tools/cli/common/reproducers.h"
 #include "tools/cli/common/scenario_origin.h"
 #include "tools/cli/common/secret_warning.h"
@@ -47,6 +47,7 @@ struct RunArguments {
   std::optional<std::string> keep_files;
   std::optional<std::string> strace;
   bool twice = false;
+  bool once = false;
   bool details = false;
   bool json = false;
   SelectionArguments selection;
@@ -60,7 +61,6 @@ struct Executed {
   ByteComparison bytes;
   bool repeated = false;
   std::chrono::nanoseconds wall{};           // of the first run
-  std::chrono::nanoseconds repeat_wall{};    // of the second, which finds the caches warm
   std::string trace;                         // of the first run, if a page is wanted
   std::optional<Reproducer> recording = {};  // of the second run
 };
@@ -87,21 +87,25 @@ Executed execute(const RunArguments& arguments, const Selection& selection, uint
   Executed executed{.scenario = resolve(selection.scenario, seed)};
   ObserverOptions observers({arguments.strace, arguments.keep_files, page.stderr_tap()},
                             executed.scenario);
+  RunProgress progress(context.terminal);
+  const Scenario watched = observers.watching(progress.watching(selection.scenario, "the run"));
   const auto begin = std::chrono::steady_clock::now();
   if (trace == nullptr && !arguments.html) {
-    executed.result = runner.run(observers.watching(selection.scenario), seed, options);
+    executed.result = runner.run(watched, seed, options);
   } else {
     const auto write = [&](std::string_view bytes) {
       if (trace != nullptr) trace->write(bytes);
       if (arguments.html) executed.trace += bytes;
     };
-    executed.result = record_run(runner, observers.watching(selection.scenario), seed,
-                                 provenance(context), write, std::move(options));
+    executed.result =
+        record_run(runner, watched, seed, provenance(context), write, std::move(options));
   }
   executed.wall = std::chrono::steady_clock::now() - begin;
+  progress.clear();
   warn_of_futile_faults(executed.result, selection.scenario);
   observers.finish();
-  executed.repeated = arguments.twice || is_worth_repeating(executed.scenario, executed.result);
+  executed.repeated = arguments.twice ||
+                      (!arguments.once && is_worth_repeating(executed.scenario, executed.result));
   // JSON needs the events only to say what the servers wait for.
   if (arguments.json && lacks_progress(executed.result) && !executed.scenario.data.real_time()) {
     report.mute();
@@ -109,14 +113,13 @@ Executed execute(const RunArguments& arguments, const Selection& selection, uint
   }
   if (executed.repeated) {
     report.mute();
-    const auto repeat_begin = std::chrono::steady_clock::now();
     const SecondRun second = compare_with_second_run(
-        runner, selection.scenario, executed.result,
-        arguments.record ? std::optional(context.program.revision) : std::nullopt);
+        runner, progress.watching(selection.scenario, "the second run, which --once leaves out"),
+        executed.result, arguments.record ? std::optional(context.program.revision) : std::nullopt);
     executed.recording = second.recording;
+    if (executed.recording) executed.recording->scenario.inputs = selection.scenario.inputs;
     executed.difference = second.difference;
     executed.bytes = second.bytes;
-    executed.repeat_wall = std::chrono::steady_clock::now() - repeat_begin;
   }
   return executed;
 }
@@ -127,15 +130,15 @@ bool tells_of_second_run(const RunArguments& arguments, const Scenario& scenario
   return arguments.twice || of_program || !executed.difference.empty();
 }
 
-// Prints the result of the second run. Lines after the first of `difference` give its causes.
-void print_difference(const Executed& executed) {
-  const std::string& difference = executed.difference;
-  if (difference.empty()) {
-    fmt::print("run twice: the same{}\n{}\n", executed.bytes.difference.empty() ? "" : " events",
-               ComparedBytes{executed.scenario, executed.bytes}.text());
-  } else {
-    fmt::print("NONDETERMINISM: {}{}\n", difference, difference.ends_with('\n') ? "" : "\n");
-  }
+// Lines after the first of `difference` give its causes.
+void print_difference(const std::string& difference) {
+  fmt::print("NONDETERMINISM: {}{}\n", difference, difference.ends_with('\n') ? "" : "\n");
+}
+
+std::string remark_on_second_run(const Executed& executed, bool details) {
+  return fmt::format("  run twice   the same{}\n{}",
+                     executed.bytes.difference.empty() ? "" : " events",
+                     ComparedBytes{executed.scenario, executed.bytes}.text(details));
 }
 
 std::string json_text(const RunArguments& arguments, const Selection& selection,
@@ -199,26 +202,32 @@ int run_once(const RunArguments& arguments, const Context& context) {
   EventLog log(*selection.scenario.protocol);
   const Executed executed = execute(arguments, selection, seed, context, log, trace.get(), page);
   const RunResult& result = executed.result;
-  const bool is_slow = is_too_slow_for_small_run(selection.scenario, executed.repeat_wall);
-  auto small = arguments.json || is_slow ? nullptr : explain(selection.scenario, result, context);
+  auto small = arguments.json ? nullptr : small_run_of(selection.scenario, result, context);
   if (small != nullptr && !small->is_small()) small.reset();
   const bool reproducible = executed.difference.empty() && !selection.scenario.data.real_time();
-  const bool says_so = tells_of_second_run(arguments, selection.scenario, executed);
-  if (says_so && !arguments.json) print_difference(executed);
+  if (!executed.difference.empty() && !arguments.json) print_difference(executed.difference);
+  // A repetition that nobody has asked for is no news, unless its bytes differ.
+  const bool is_news = arguments.twice || arguments.details || !executed.bytes.difference.empty();
+  const bool says_so = is_news && executed.difference.empty() &&
+                       tells_of_second_run(arguments, selection.scenario, executed);
   fmt::print(
-      "{}", arguments.json
-                ? json_text(arguments, selection, executed, log, context)
-                : result_text(executed.scenario, result,
-                              {.events = log.events(),
-                               .reproduce = as_called(context, selection, seed),
-                               .trace_path = arguments.trace ? shell_word(*arguments.trace) : "",
-                               .arguments = selection.arguments,
-                               .wall = executed.wall,
-                               .record_path = arguments.record ? shell_word(*arguments.record) : "",
-                               .small = small ? &small->input() : nullptr,
-                               .reproducible = reproducible,
-                               .details = arguments.details},
-                              context));
+      "{}",
+      arguments.json
+          ? json_text(arguments, selection, executed, log, context)
+          : result_text(executed.scenario, result,
+                        {.events = log.events(),
+                         .reproduce = as_called(context, selection, seed),
+                         .trace_path = arguments.trace ? shell_word(*arguments.trace) : "",
+                         .arguments = selection.arguments,
+                         .wall = executed.wall,
+                         .record_path = arguments.record ? shell_word(*arguments.record) : "",
+                         .small = small ? &small->input() : nullptr,
+                         .reproducible = reproducible,
+                         .details = arguments.details,
+                         .remarks = says_so ? remark_on_second_run(
+                                                  executed, arguments.details || arguments.twice)
+                                            : ""},
+                        context));
   if (trace != nullptr) {
     trace->commit();
     warn_of_secrets_in_trace(selection.scenario, trace->path(), context);
@@ -258,6 +267,9 @@ void add_run(CLI::App& app, const Context& context, Command* chosen) {
   verb.add_option("--seed", arguments->seed, "The seed, in decimal or as 0x... [a random one]")
       ->type_name("N");
   verb.add_flag("--twice", arguments->twice, "Run the seed twice, and report the first difference");
+  verb.add_flag("--once", arguments->once,
+                "Do not repeat the run. A program otherwise runs twice, to show that it repeats")
+      ->excludes("--twice");
   start_group(verb, "Scenario");
   arguments->selection.add_to(verb);
   arguments->selection.add_clients_only_to(verb);

@@ -46,43 +46,55 @@ void tell_of(std::string_view check, RunResult* result) {
   }
 }
 
+// A program that hung or died has stopped its run, and its last step is all there is to show.
+bool can_be_smaller(const Scenario& scenario, const RunResult& result) {
+  const bool broken = result.verdict == Verdict::kViolation || result.verdict == Verdict::kLiveness;
+  return broken && !result.reason_check.empty() && result.reason_check != kCheckerRuns &&
+         !scenario.data.real_time() && result.run_end != RunEnd::kStopped;
+}
+
+std::unique_ptr<ShownRun> shown_if_alike(std::optional<Reproducer> found, const RunResult& result,
+                                         const Context& context) {
+  if (!found) return nullptr;
+  auto small = std::make_unique<ShownRun>(std::move(*found), true, result.reason_check, context);
+  return small->input().result.verdict == result.verdict ? std::move(small) : nullptr;
+}
+
 }  // namespace
 
-SmallRun::SmallRun(Reproducer reproducer, const Context& context)
+ShownRun::ShownRun(Reproducer reproducer, bool has_script, std::string_view check,
+                   const Context& context)
     : reproducer_(std::move(reproducer)), log_(*reproducer_.scenario.protocol) {
   FromOutside watcher(log_);
-  Runner runner;
-  result_ = replay(runner, reproducer_, {.watchers = {&watcher}});
-  tell_of(reproducer_.check, &result_);
-  input_ = std::make_unique<ReportInput>(report_input(reproducer_.scenario, result_,
-                                                      {.events = log_.events(),
-                                                       .passes_without = reproducer_.passes_without,
-                                                       .script = &reproducer_.script},
-                                                      context));
+  const run::Script* const script = has_script ? &reproducer_.script : nullptr;
+  result_ = Runner().run(reproducer_.scenario, reproducer_.seed,
+                         {.watchers = {&watcher}, .script = script});
+  tell_of(check, &result_);
+  input_ = std::make_unique<ReportInput>(report_input(
+      reproducer_.scenario, result_,
+      {.events = log_.events(), .passes_without = reproducer_.passes_without, .script = script},
+      context));
   input_->size = size_text(reproducer_);
   input_->absent = absent_text(reproducer_);
 }
 
-bool SmallRun::is_small() const {
+bool ShownRun::is_small() const {
   constexpr size_t kMaxOperations = 20;
   constexpr size_t kMaxFaults = 12;  // as many as a report lists
   const Size size = size_of(reproducer_);
   return size.operations <= kMaxOperations && size.faults <= kMaxFaults;
 }
 
-std::unique_ptr<SmallRun> explain(const Scenario& scenario, const RunResult& result,
-                                  const Context& context) {
-  const bool broken = result.verdict == Verdict::kViolation || result.verdict == Verdict::kLiveness;
-  if (!broken || result.reason_check.empty()) return nullptr;
-  // A program that hung or died has stopped its run, and its last step is all there is to show.
-  if (scenario.data.real_time() || result.run_end == RunEnd::kStopped) return nullptr;
-  if (result.reason_check == kCheckerRuns) return nullptr;
-  std::optional<Reproducer> reproducer = find_small_run(scenario, result.seed, result);
-  if (!reproducer) return nullptr;
-  auto small = std::make_unique<SmallRun>(std::move(*reproducer), context);
-  const RunResult& found = small->input().result;
-  if (found.verdict != result.verdict) return nullptr;
-  return small;
+std::unique_ptr<ShownRun> small_run_of(const Scenario& scenario, const RunResult& result,
+                                       const Context& context) {
+  if (!can_be_smaller(scenario, result)) return nullptr;
+  return shown_if_alike(find_small_run(scenario, result.seed, result), result, context);
+}
+
+std::unique_ptr<ShownRun> small_run_of(const Reproducer& whole, const RunResult& result,
+                                       const Context& context) {
+  if (!can_be_smaller(whole.scenario, result)) return nullptr;
+  return shown_if_alike(find_small_run(whole, result), result, context);
 }
 
 }  // namespace seedbed

@@ -1,4 +1,4 @@
-// A shrunk run that reproduces a failure, with its events, for the report.
+// A run with its events, for a report, and the search for a small one that shows the same failure.
 #pragma once
 
 #include <memory>
@@ -10,14 +10,15 @@
 
 namespace seedbed {
 
-class SmallRun {
+class ShownRun {
  public:
-  // Runs `reproducer`. Its protocol must outlive this object.
-  SmallRun(Reproducer reproducer, const Context& context);
-  SmallRun(const SmallRun&) = delete;
-  SmallRun& operator=(const SmallRun&) = delete;
+  // Runs `reproducer`, or without `has_script` only its seed. Its protocol must outlive this
+  // object. The report is about `check`, if that fails.
+  ShownRun(Reproducer reproducer, bool has_script, std::string_view check, const Context& context);
+  ShownRun(const ShownRun&) = delete;
+  ShownRun& operator=(const ShownRun&) = delete;
 
-  // The reference is valid for the lifetime of this object.
+  const Reproducer& reproducer() const { return reproducer_; }
   const ReportInput& input() const { return *input_; }
   // False if the search left more operations or faults than a reader can follow.
   bool is_small() const;
@@ -29,8 +30,10 @@ class SmallRun {
   std::unique_ptr<ReportInput> input_;
 };
 
-// Searches briefly for a smaller failing run. Returns nullptr if none is needed or found.
-std::unique_ptr<SmallRun> explain(const Scenario& scenario, const RunResult& result,
-                                  const Context& context);
+// These search briefly for a smaller failing run. They return nullptr if none is needed or found.
+std::unique_ptr<ShownRun> small_run_of(const Scenario& scenario, const RunResult& result,
+                                       const Context& context);
+std::unique_ptr<ShownRun> small_run_of(const Reproducer& whole, const RunResult& result,
+                                       const Context& context);
 
 }  // namespace seedbed

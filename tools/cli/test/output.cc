@@ -142,7 +142,7 @@ std::string test_text(const TestReport& test, const Selection& selection, const 
   if (!test.report.empty()) page.append(test.report + "\n\n");
   if (test.hunt && test.report.empty()) {
     add_controls(page, *test.hunt);
-    add_evidence(page, *test.hunt);
+    add_evidence(page, *test.hunt, /*details=*/false);
   }
   for (const std::string& warning : test.warnings) page.item("warning", plain(warning));
   for (const KeptReplay& replay : test.replays) {
@@ -159,8 +159,8 @@ std::string test_text(const TestReport& test, const Selection& selection, const 
   if (!test.reproducer.empty()) {
     page.verbatim("reproducer:", test.reproducer);
     page.item("", "The test replays this file first. Commit it with the fix.");
-    page.verbatim("all events:",
-                  fmt::format("{} show {}", context.called, shell_word(test.reproducer)));
+    page.verbatim("next:", fmt::format("{} replay {} --details", context.called,
+                                       shell_word(test.reproducer)));
   }
   return page.take();
 }

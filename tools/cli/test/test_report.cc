@@ -2,12 +2,9 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
-
-#include "sim/report/event_log.h"
+#include "sim/report/sections.h"
 #include "tools/cli/common/crash.h"
-#include "tools/cli/common/from_outside.h"
-#include "tools/cli/common/text.h"
+#include "tools/cli/run/small_run.h"
 
 namespace seedbed {
 namespace {
@@ -24,22 +21,13 @@ std::shared_ptr<void> guard_stdout(std::string_view subject, const Context& cont
 std::string report_of_replay(const Reproducer& reproducer, std::string_view origin,
                              const Context& context) {
   const auto guard = guard_stdout(origin, context);
-  Runner runner;
-  EventLog log(*reproducer.scenario.protocol);
-  FromOutside watcher(log);
-  const RunResult result = replay(runner, reproducer, {.watchers = {&watcher}});
-  std::string text = result_text(reproducer.scenario, result,
-                                 {.events = log.events(),
-                                  .passes_without = reproducer.passes_without,
-                                  .next = {{"", ""}},
-                                  .script = &reproducer.script},
-                                 context);
-  text.resize(std::min(text.rfind("\n  next:"), text.size()));
-  text.resize(text.find_last_not_of("\n ") + 1);
-  const std::string seed = "  seed " + seed_text(result.seed);
-  if (const size_t at = text.find(seed); at < text.find('\n')) {
-    text.replace(at, seed.size(), fmt::format("  {}", origin));
-  }
+  constexpr size_t kLinesOfTestReport = 30;
+  const ShownRun run(reproducer, /*has_script=*/true, "", context);
+  const RunResult& result = run.input().result;
+  std::string text = fmt::format(
+      "{}  {}  {}\n\n{}", headline(result.verdict), plain(result.scenario), origin,
+      render_brief(run.input(), kLinesOfTestReport, {.colour = context.terminal.colour}));
+  text.pop_back();
   return text;
 }
 

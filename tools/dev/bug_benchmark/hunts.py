@@ -74,7 +74,7 @@ class Hunt:
 
     def replay(self, reproducer: Path) -> str | None:
         """The report of another version's finding on this version, or None if it passes."""
-        text = self._seedbed("replay", str(reproducer)).stdout
+        text = self._seedbed("replay", str(reproducer), "--details").stdout
         if text.startswith("PASS"):
             return None
         result = json.loads(self._seedbed("replay", str(reproducer), "--json").stdout or "{}")
@@ -107,7 +107,7 @@ class Hunt:
         reproducer = Path(named) if named and failure["check"] else None
         report = f"{check}: {message}\n"
         if reproducer:
-            report += self._seedbed("replay", str(reproducer)).stdout
+            report += self._seedbed("replay", str(reproducer), "--details").stdout
         (folder / "report.txt").write_text(report)
         print(f"{self.title}: {check}; see {folder / 'report.txt'}", file=sys.stderr)
         return Finding(check, message, reproducer, report, self.runs, self.seconds)

@@ -41,27 +41,36 @@ function Checks({ session, checks }: { session: Session; checks: Check[] }) {
   );
 }
 
+function Terms({ terms }: { terms: [string, string | undefined, string?][] }) {
+  return (
+    <dl>
+      {terms
+        .filter(([, text]) => text)
+        .map(([term, text, output]) => (
+          <>
+            <dt>{term}</dt>
+            <dd>
+              {text}
+              {output && <pre>{output}</pre>}
+            </dd>
+          </>
+        ))}
+    </dl>
+  );
+}
+
 export function VerdictView({ session }: { session: Session }) {
   const { verdict, kind } = session.model.data;
-  const terms = Object.entries({
-    Finding: verdict.message,
-    Promised: verdict.checks?.find((check) => check.name === verdict.check)?.promise,
-    Was: verdict.actual,
-    "Should be": verdict.expected,
-    "Scripted faults": verdict.schedule?.join("\n"),
-    ...verdict.details,
-  }).filter(([, text]) => text);
+  const answers = verdict.answers ?? [
+    { label: "Finding", text: verdict.message, output: "" },
+    { label: "Was", text: verdict.actual, output: "" },
+    { label: "Should be", text: verdict.expected, output: "" },
+  ];
   return (
     <main class="document">
       <section class="card">
-        <dl>
-          {terms.map(([term, text]) => (
-            <>
-              <dt>{term}</dt>
-              <dd>{text}</dd>
-            </>
-          ))}
-        </dl>
+        <Terms terms={answers.map(({ label, text, output }) => [label, text, output])} />
+        {verdict.causes && <pre>{verdict.causes.replace(/^\n/, "")}</pre>}
         {verdict.facts && (
           <>
             <h3>Facts</h3>
@@ -74,6 +83,7 @@ export function VerdictView({ session }: { session: Session }) {
             <Command text={verdict.reproduce} />
           </>
         )}
+        <Terms terms={Object.entries(verdict.details ?? {})} />
       </section>
       {verdict.checks && <Checks session={session} checks={verdict.checks} />}
       <details class="card" open={kind === "history"}>

@@ -1,4 +1,4 @@
-#include "sim/report/last_mentions.h"
+#include "sim/report/compat/last_mentions.h"
 
 #include <fmt/format.h>
 

@@ -1,0 +1,291 @@
+#include "sim/report/causes.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <tuple>
+
+#include "sim/core/join.h"
+#include "sim/core/stall_event.h"
+#include "sim/fault/catalogue.h"
+#include "sim/report/fault_spans.h"
+#include "sim/report/logs/exchanges.h"
+#include "sim/report/sections.h"
+#include "sim/run/plan/subject.h"
+
+namespace seedbed {
+namespace {
+
+constexpr size_t kMaxFaultRows = 5;
+constexpr size_t kMaxDetailedFaultRows = 24;
+constexpr size_t kMaxRequestsOfOperation = 3;
+constexpr size_t kMaxSubjectRows = 5;
+constexpr size_t kMaxRequestColumns = 60;
+constexpr size_t kMaxCauseColumns = 230;
+constexpr Duration kSlowReply = 100ms;
+
+struct CauseRow {
+  Time time{};
+  EventIndex event{};
+  std::string who;
+  std::string text;
+  std::string reply = {};
+  std::string_view kind = {};  // of a fault
+  Time end = time;             // of a fault; kNever while it lasts
+};
+using CauseRows = std::vector<CauseRow>;
+
+// The role of a real server that has no replicas, and otherwise the node's name.
+std::string party_name(const ReportInput& input, NodeId node) {
+  const size_t id = number(node);
+  const bool has_role = id <= input.servers && id < input.parts.size() && !input.parts[id].empty();
+  const bool is_single = has_role && std::ranges::count(input.parts, input.parts[id]) == 1;
+  return is_single && has_table_of_facts(input) ? plain(input.parts[id]) : node_name(input, node);
+}
+
+CauseRow row_of_span(const ReportInput& input, const FaultSpan& span) {
+  std::string text = fault_text(span) + ' ';
+  for (uint32_t id = 1; id <= input.servers; ++id) {
+    const std::string name = ' ' + node_name(input, NodeId{id});
+    const size_t at = std::min(text.find(name + ' '), text.find(name + ','));
+    if (at < text.size()) text.replace(at + 1, name.size() - 1, party_name(input, NodeId{id}));
+  }
+  text.back() = ',';
+  text += span.end == nullptr ? " not over yet" : " until " + seconds_text(span.end->time);
+  return {span.begin->time,
+          span.begin->index,
+          has_table_of_facts(input) ? "fault" : "",
+          text,
+          "",
+          span.begin->name,
+          span.end == nullptr ? kNever : span.end->time};
+}
+
+CauseRows fault_rows(const ReportInput& input, EventIndex until) {
+  constexpr std::string_view kLossPrefix = "(the ";
+  CauseRows rows;
+  for (const FaultSpan& span : fault_spans(input.events, until))
+    rows.push_back(row_of_span(input, span));
+  Time end{};
+  for (const StoredEvent& event : input.events) {
+    const auto add = [&](std::string_view kind, std::string_view text) {
+      rows.push_back(
+          {event.time, event.index, party_name(input, event.node), plain(text), "", kind});
+    };
+    if (event.index <= until) end = event.time;
+    // A stall is reported when it ends.
+    const bool is_stall = event.kind == EventKind::kChoice && event.name == kStallEvent;
+    if (is_stall && event.time - Duration(static_cast<int64_t>(event.value)) <= end)
+      add(kStallEvent, event.content);
+    if (event.index > until) continue;
+    if (event.is_loss)
+      add("loss",
+          event.content.substr(kLossPrefix.size(), event.content.size() - kLossPrefix.size() - 1));
+    if (event.kind == EventKind::kOutside && number(event.node) <= input.servers)
+      add("outside", fmt::format("stays {} from now on", event.name));
+  }
+  return rows;
+}
+
+// Keeps the faults that overlap the facts, then the last of each kind, then the latest.
+void keep_nearest_faults(CauseRows& rows, Time first_fact, size_t limit) {
+  std::ranges::stable_sort(rows, std::greater(), &CauseRow::event);
+  std::set<std::string_view> kinds;
+  std::map<EventIndex, std::pair<bool, bool>> ranks;
+  for (const CauseRow& row : rows)
+    ranks[row.event] = {row.end < first_fact, !kinds.insert(row.kind).second};
+  std::ranges::stable_sort(rows, {}, [&](const CauseRow& row) { return ranks[row.event]; });
+  rows.resize(std::min(rows.size(), limit));
+}
+
+// The lines of the script whose faults have no duration, and no row of their own.
+std::vector<std::string> scripted_faults(const ReportInput& input, bool details) {
+  Tally lines;
+  for (const std::string& line : input.events.empty() ? input.result.fault_lines : input.schedule) {
+    const bool has_row = line.find_first_of("0123456789") == 0 || line.starts_with(kStallEvent) ||
+                         line.starts_with("liveness.outside");
+    if (has_row && !input.events.empty()) continue;
+    const std::string text = schedule_text(details ? line : line.substr(0, line.find("  #")));
+    const auto known = std::ranges::find(lines, text, &Tally::value_type::first);
+    ++(known == lines.end() ? lines.emplace_back(text, 0) : *known).second;
+  }
+  std::vector<std::string> texts;
+  for (const auto& [text, times] : lines)
+    texts.push_back(times == 1 ? text : fmt::format("{}, {} times", text, times));
+  return texts;
+}
+
+std::string reply_text(const TrafficExchange& exchange) {
+  if (exchange.request.arrival == nullptr) return "never arrived";
+  // Apart from HTTP, a request may go on in the next segment, which then has the reply.
+  if (exchange.replies.empty() && exchange.request.send->caption != "HTTP") return "";
+  if (exchange.replies.empty() || exchange.replies.front().arrival == nullptr) return "no reply";
+  const Transmission& reply = exchange.replies.front();
+  const bool is_slow = reply.arrival->time - exchange.request.send->time >= kSlowReply;
+  return (is_slow ? fmt::format("at {}: ", seconds_text(reply.arrival->time)) : "") +
+         plain(reply.send->content);
+}
+
+CauseRow request_row(const ReportInput& input, const TrafficExchange& exchange) {
+  const StoredEvent& sent = *exchange.request.send;
+  return {sent.time, sent.index,
+          node_name(input, sent.node) + " -> " + party_name(input, sent.peer),
+          cut(plain(sent.content), kMaxRequestColumns), reply_text(exchange)};
+}
+
+// For a finding that cites no operation: the last different requests that name its key or its id.
+CauseRows subject_rows(const ReportInput& input, const Exchanges& exchanges) {
+  CauseRows rows;
+  for (const TrafficExchange& exchange : exchanges.nearest) {
+    const StoredEvent* sent = exchange.request.send;
+    if (exchange.names_subject && sent != nullptr && sent->index <= end_of_story(input)) {
+      CauseRow row = request_row(input, exchange);
+      row.reply = cut(row.reply, kMaxRequestColumns);
+      std::erase_if(rows, [&](const CauseRow& earlier) { return earlier.text == row.text; });
+      rows.push_back(std::move(row));
+    }
+  }
+  rows.erase(rows.begin(),
+             rows.end() - static_cast<ptrdiff_t>(std::min(rows.size(), kMaxSubjectRows)));
+  return rows;
+}
+
+// The last HTTP requests that the client sent during the operation.
+CauseRows request_rows(const ReportInput& input, const FailureSubjects::Operation& operation,
+                       const Exchanges& exchanges) {
+  CauseRows rows;
+  std::string_view previous;
+  for (const TrafficExchange& exchange : exchanges.nearest) {
+    const StoredEvent* sent = exchange.request.send;
+    if (sent == nullptr || sent->caption != "HTTP" || sent->node != operation.invocation->node ||
+        sent->index < operation.invocation->index || sent->index > operation.end->index)
+      continue;
+    rows.push_back(request_row(input, exchange));
+    if (std::exchange(previous, sent->content) == sent->content)
+      rows.back().text = "the same request again";
+  }
+  if (rows.size() > kMaxRequestsOfOperation)
+    rows.erase(rows.begin() + 1, rows.end() - kMaxRequestsOfOperation + 1);
+  return rows;
+}
+
+CauseRow operation_row(const ReportInput& input, const FailureSubjects::Operation& operation) {
+  const StoredEvent& begin = *operation.invocation;
+  CauseRow row{begin.time, begin.index, node_name(input, begin.node), plain(begin.caption)};
+  std::set<std::string> servers;
+  for (const StoredEvent* event = &begin; event != operation.end; ++event) {
+    if (event->kind == EventKind::kSend && event->node == begin.node && !event->content.empty())
+      servers.insert(party_name(input, event->peer));
+  }
+  if (servers.size() == 1) row.who += " -> " + *servers.begin();
+  const bool has_returned = operation.end->kind == EventKind::kReturn;
+  row.text = has_returned ? plain(operation.end->caption) : row.text + ", which never returned";
+  if (has_returned && operation.end->time - begin.time >= kSlowReply)
+    row.text += ", at " + seconds_text(operation.end->time);
+  return row;
+}
+
+CauseRows fact_rows(const ReportInput& input, const CheckResult& finding, bool details) {
+  CauseRows rows;
+  std::set<EventIndex> listed;
+  // The facts of an anomaly name its transactions T1, T2 and so on, as its message does.
+  if (!input.events.empty() && finding.contrast.anomaly.empty()) {
+    const FailureSubjects subjects(input.events, finding);
+    const Exchanges exchanges = exchanges_about(input.events, subjects, SIZE_MAX);
+    if (subjects.operations().empty() && !details) rows = subject_rows(input, exchanges);
+    for (const FailureSubjects::Operation& operation : subjects.operations()) {
+      CauseRows own = details ? CauseRows() : request_rows(input, operation, exchanges);
+      if (own.empty()) own = {operation_row(input, operation)};
+      rows.insert(rows.end(), own.begin(), own.end());
+      listed.insert({operation.invocation->index, operation.end->index});
+    }
+  }
+  for (const Fact& fact : finding.facts) {
+    if (!listed.contains(fact.event))
+      rows.push_back({fact.time, fact.event, party_name(input, fact.node), plain(fact.text)});
+  }
+  return rows;
+}
+
+void write_cause_rows(Page& page, CauseRows rows, bool details) {
+  std::ranges::stable_sort(rows, {},
+                           [](const CauseRow& row) { return std::tie(row.time, row.event); });
+  size_t who = 0;
+  size_t request = 0;
+  for (const CauseRow& row : rows) {
+    who = std::max(who, row.who.size());
+    if (!row.reply.empty()) request = std::max(request, row.text.size());
+  }
+  for (const CauseRow& row : rows) {
+    const std::string text =
+        row.reply.empty() ? row.text : fmt::format("{:<{}}  => {}", row.text, request, row.reply);
+    page.hanging(
+        fmt::format("  {:>9}  {:<{}}", seconds_text(row.time), row.who, who == 0 ? 0 : who + 2),
+        details ? text : cut(text, kMaxCauseColumns - std::min(who, kMaxRequestColumns)));
+  }
+}
+
+// The faults that each hit one message or one write, with their counts in the whole run.
+std::vector<std::string> frequent_faults(const RunResult& result) {
+  Tally tally = result.faults;
+  std::erase_if(tally, [](const auto& entry) {
+    const FaultInfo* fault = find_fault(entry.first);
+    return fault != nullptr && !fault->is_rate();
+  });
+  return tally_entries(tally);
+}
+
+}  // namespace
+
+bool has_table_of_facts(const ReportInput& input) {
+  return subject_of(input.protocol).has_own_io || input.events.empty();
+}
+
+void write_causes(Page& page, const ReportInput& input, const ReportStyle& style) {
+  const CheckResult* finding = deciding_check(input.result);
+  const bool has_facts = finding != nullptr && !finding->facts.empty();
+  const size_t limit = style.details ? kMaxDetailedFaultRows : kMaxFaultRows;
+  CauseRows rows = fault_rows(input, end_of_story(input));
+  const bool lists_script = has_short_script(input) || input.events.empty();
+  std::vector<std::string> others =
+      lists_script ? scripted_faults(input, style.details) : frequent_faults(input.result);
+  const auto count_faults = [&] {
+    return rows.size() - std::ranges::count(rows, "loss", &CauseRow::kind);
+  };
+  const size_t faults = count_faults();
+  const bool needs_no_fault = rows.empty() && others.empty();
+  keep_nearest_faults(rows, has_facts ? finding->facts.front().time : kStart, limit);
+  const size_t hidden = faults - count_faults();
+  if (has_table_of_facts(input) && has_facts) {
+    const CauseRows facts = fact_rows(input, *finding, style.details);
+    rows.insert(rows.end(), facts.begin(), facts.end());
+  }
+  if (needs_no_fault && rows.empty() && input.result.verdict == Verdict::kInconclusive) return;
+  page.blank();
+  if (!needs_no_fault || !rows.empty())
+    page.line("  " +
+              Ink(style.colour).bold(has_table_of_facts(input) ? "What led to it" : "Faults"));
+  write_cause_rows(page, std::move(rows), style.details);
+  if (lists_script) {
+    for (size_t i = 0; i < std::min(others.size(), limit); ++i) page.paragraph(4, others[i]);
+    if (others.size() > limit) page.line(fmt::format("    and {} more", others.size() - limit));
+  } else if (!others.empty()) {
+    page.paragraph(4, "In the whole run: " + list_text(others, report_width() - 22));
+  }
+  if (!lists_script && faults > 1) {
+    page.paragraph(4,
+                   fmt::format("{} struck before the failure{}. Some may not matter.",
+                               count_text(faults, "fault"),
+                               hidden == 0 ? "" : fmt::format(", {} of them not listed", hidden)));
+  } else if (hidden > 0) {
+    page.line(fmt::format("    and {} before the failure", count_text(hidden, "more fault")));
+  }
+  if (style.details && input.schedule.size() > 1 && !input.passes_without.empty())
+    page.hanging("    It does not happen without: ", schedule_text(input.passes_without));
+  if (needs_no_fault && input.result.verdict != Verdict::kInconclusive)
+    page.line("  No fault was needed.");
+}
+
+}  // namespace seedbed
