@@ -40,7 +40,6 @@ const std::vector<Exception>& exceptions() {
       {"tests/consumer/project/", "rooted-include", "is the root of a project of its own"},
       {"tests/consumer/register/", "rooted-include", "is the root of a project of its own"},
       {"tests/released/", "columns", "is kept as users wrote it"},
-      {"tests/golden/report/", "columns", "commands are never broken"},
       {"tests/released/", "rooted-include", "is kept as users wrote it"},
       {"tests/programs/servers/snapshot_test.cc", "timed-signal", "sleeps in virtual time"},
       {"tests/tidy/rules_test.cc", "timed-signal", "shows the rule what it forbids"},

@@ -105,11 +105,13 @@ class Agreement : public ::testing::Test {
         EXPECT_TRUE(mentions_text(ran.out, "\n  " + name + ": ")) << name;
       } else if (status == "pass") {
         EXPECT_FALSE(mentions_text(ran.out, name + ": ")) << name;
+      } else if (is_broken(status)) {
+        EXPECT_TRUE(mentions_text(ran.out, name)) << name;
       } else if (status != "inconclusive" || expected["verdict"] == "inconclusive") {
-        EXPECT_TRUE(mentions_text(ran.out, fmt::format("{}: {}", name, status))) << name;
+        EXPECT_TRUE(mentions_text(ran.out, fmt::format("{} ({})", name, status))) << name;
       }
     }
-    EXPECT_EQ(expected["verdict"] == "liveness", mentions_text(ran.out, "each server waits for"));
+    EXPECT_EQ(expected["verdict"] == "liveness", mentions_text(ran.out, "the servers wait for"));
   }
 
   // What JUnit must say of the check after these runs.
@@ -144,7 +146,7 @@ class Agreement : public ::testing::Test {
       for (const auto& [label, due] : {std::pair{"broken", broken}, {"excused", excused}}) {
         const std::string item = item_of(text.out, label);
         EXPECT_EQ(mentions_text(item, name), due > 0) << text.out;
-        EXPECT_EQ(mentions_text(item, fmt::format("{} {}", name, due)), due > 0) << text.out;
+        EXPECT_EQ(mentions_text(item, fmt::format("{} ({})", name, due)), due > 0) << text.out;
       }
     }
   }
@@ -159,12 +161,12 @@ TEST_F(Agreement, RunReplayCheckAndRegressSayTheSameOfEachCheck) {
     const Ran reference = run(seed, "--json --trace a.trace --record kept/a.repro");
     const std::string verdict = reference.json()["verdict"];
     if (!verdicts.insert(verdict).second && !is_full_suite()) continue;
-    expect_text_agrees(run(seed, ""), reference);
+    expect_text_agrees(run(seed, "--details"), reference);
     for (const std::string command : {"replay kept/a.repro --trace b.trace", "replay a.trace",
                                       "check a.trace", "replay b.trace", "check b.trace"}) {
       SCOPED_TRACE(command);
       expect_json_agrees(dice(command + " --json"), reference);
-      expect_text_agrees(dice(command), reference);
+      expect_text_agrees(dice(command + " --details"), reference);
     }
     const Ran text = dice("regress kept");
     const Ran json = dice("regress kept --json");
@@ -196,7 +198,7 @@ TEST_F(Agreement, AHuntSaysOfEachCheckWhatItsRunsSay) {
     const std::string line = fmt::format(
         "hunt dice.textproto --seeds {}..{} --twice 0 --workers 1 --store s ", first, last);
     SCOPED_TRACE(line);
-    const Ran text = dice(line + "--junit fresh.xml");
+    const Ran text = dice(line + "--junit fresh.xml --details");
     const Ran json = dice(line + "--junit stored.xml --json");
     const auto some_exit_with = [&](int code) {
       return std::any_of(runs.begin(), runs.end(), [&](const Ran& r) { return r.code == code; });

@@ -22,14 +22,14 @@ void expect_errors(const Shell& shell, const std::vector<Mistake>& mistakes) {
 
 TEST(BadInput, UnknownNamesComeWithTheNearestOne) {
   expect_errors(Shell(),
-                {{"seedbed rnu kv/calm", "did you mean 'run'?"},
+                {{"seedbed rnu kv/calm", "(try: seedbed run kv/calm)"},
                  {"seedbed run kv/clam", "did you mean 'kv/calm'?"},
-                 {"seedbed run kv", "name one of the scenarios of 'kv': kv/"},
+                 {"seedbed run kv", "name one of the scenarios of 'kv', such as kv/"},
                  {"seedbed hunt kv/", "kv/calm, "},
                  {"seedbed run calm", "did you mean 'kv/calm'?"},
                  {"seedbed run kv/calm --mutant kv.forgetfull", "did you mean 'kv.forgetful'?"},
                  {"seedbed run kv/calm --set workload.operatoins=5", "did you mean 'operations'?"},
-                 {"seedbed run kv/calm --sede 5", "did you mean '--seed'?"},
+                 {"seedbed run kv/calm --sede 5", "(try: seedbed run kv/calm --seed 5)"},
                  {"seedbed list mutnats", "did you mean 'mutants'?"},
                  {"seedbed hunt kv/calm kv/fault", "did you mean 'kv/faults'?"}});
 }

@@ -78,7 +78,7 @@ TEST(HistoryInput, TimesThatContradictTheLinesWithholdTheVerdict) {
 TEST(HistoryInput, TimesOfConcurrentOperationsMayBeOutOfOrder) {
   const Ran ran = checked(timed(0, "write", "1", "10", "21") + timed(1, "read", "1", "9", "20"));
   EXPECT_EQ(ran.code, 0);
-  EXPECT_TRUE(contains(ran.out, "findings    none")) << ran.out;
+  EXPECT_FALSE(contains(ran.out, "warning")) << ran.out;
   const Ran early = checked(timed(1, "read", "1", "9", "20") + timed(0, "write", "1", "10", "21"));
   EXPECT_EQ(early.code, 1);
   EXPECT_TRUE(contains(early.out, "--order times")) << early.out;
@@ -122,7 +122,7 @@ TEST(HistoryInput, AKeyFieldAloneDoesNotMakeKeysBeginEmpty) {
   };
   EXPECT_EQ(absent("write", "read", "nil").code, 0);
   EXPECT_EQ(absent("put", "get", "nil").code, 0);
-  EXPECT_TRUE(contains(absent("put", "get", "\"\"").out, "PASS  h: porcupine-kv"));
+  EXPECT_TRUE(contains(absent("put", "get", "\"\"").out, "the format porcupine-kv"));
 }
 
 TEST(HistoryInput, WholeNumbersMayHaveAPoint) {

@@ -25,8 +25,7 @@ TEST(CheckHistory, JudgesWhatAModelKnows) {
   shell.write("bad.edn", kBad);
   const Ran good = shell.run("seedbed check good.edn");
   EXPECT_EQ(good.code, 0) << good.out << good.err;
-  EXPECT_NE(good.out.find("PASS  good.edn: jepsen-edn of registers"), std::string::npos)
-      << good.out;
+  EXPECT_NE(good.out.find("a history of registers"), std::string::npos) << good.out;
   EXPECT_NE(good.out.find("2 operations of 2 processes on 1 key: 2 ok"), std::string::npos);
   const Ran bad = shell.run("seedbed check bad.edn");
   EXPECT_EQ(bad.code, 1);

@@ -79,7 +79,7 @@ TEST(Hunt, GroupsWhatItFound) {
   EXPECT_EQ(json["groups"][0]["count"], json["failures"].size());
   EXPECT_EQ(json["groups"][0]["check"], "Linearizable");
   EXPECT_GT(json["groups"][0]["faults"].size(), 0u);
-  const std::string text = shell.run(line).out;
+  const std::string text = shell.run(line + " --details").out;
   EXPECT_NE(text.find("[Linearizable]  "), std::string::npos) << text;
   EXPECT_NE(text.find(" seeds\n"), std::string::npos) << "it needs no fault: " << text;
 }
@@ -128,7 +128,7 @@ TEST(Hunt, ShowsAViolationBeforeALargerGroupOfInconclusiveRuns) {
       "seedbed hunt cut.textproto kv/faults --seeds 20 --mutant kv.late-assertion";
   ASSERT_EQ(shell.run(hunt + " --json").json()["groups"][0]["verdict"], "inconclusive");
   const std::string report = shell.run(hunt).out;
-  EXPECT_LT(report.find("\n  violation  "), report.find("\n  inconclusive  ")) << report;
+  EXPECT_LT(report.find("\n  assertion: "), report.find("\n  also found  ")) << report;
 }
 
 TEST(Hunt, MeasuresSeedsToDetection) {

@@ -78,7 +78,8 @@ TEST(Reproduce, NextStepsKeepEveryChangeAndTheNameOfTheProgram) {
             std::string::npos)
       << pass;
   EXPECT_NE(pass.find("  seedbed list checks kv"), std::string::npos) << pass;
-  const std::string fail = shell.run("bin/seedbed " + line + " --mutant kv.assertion").out;
+  const std::string fail =
+      shell.run("bin/seedbed " + line + " --mutant kv.assertion --details").out;
   EXPECT_NE(fail.find("  bin/seedbed run kv/calm --mutant kv.assertion "
                       "--set workload.operations=30 --seed 42 --trace run.seedtrace"),
             std::string::npos)

@@ -20,7 +20,7 @@ TEST(Record, WritesARunThatReplaysToTheSameHash) {
   EXPECT_EQ(again.json()["verdict"], "violation");
   EXPECT_TRUE(again.json()["stale"].empty());
   const Ran told = shell.run(kProgram + " replay a.repro");
-  EXPECT_NE(told.out.find("Faults that came before it"), std::string::npos) << told.out;
+  EXPECT_NE(told.out.find("In the whole run: message_loss"), std::string::npos) << told.out;
   EXPECT_NE(told.out.find("the same run, event by event"), std::string::npos) << told.out;
 }
 
@@ -123,7 +123,7 @@ TEST(SmallRun, IsShownOnlyIfItIsSmall) {
     const Ran ran = shell.run("seedbed run kv/calm --seed 1 --mutant " + mutant);
     EXPECT_EQ(ran.code, 1);
     EXPECT_EQ(ran.out.find("Promised:"), ran.out.rfind("Promised:"));
-    return ran.out.find("in a small run") != std::string::npos;
+    return ran.out.find("This is a smaller run") != std::string::npos;
   };
   EXPECT_TRUE(has_small_run("kv.forgetful"));
   EXPECT_FALSE(has_small_run("kv.late-assertion")) << "it takes 50 operations";
@@ -136,7 +136,7 @@ TEST(HuntRecord, KeepsOneOfEachKindOfFinding) {
   EXPECT_EQ(ran.code, 1);
   EXPECT_NE(ran.err.find("recorded found/raft-crashes-CommitTermRule-"), std::string::npos)
       << ran.err;
-  EXPECT_EQ(ran.out.find("next:"), std::string::npos) << "recording and shrinking are done";
+  EXPECT_EQ(ran.out.find("--record"), std::string::npos) << "recording and shrinking are done";
   EXPECT_EQ(shell.run(kProgram + " regress found").code, 0);
 }
 

@@ -72,7 +72,7 @@ TEST(Screen, HelpExplainsACommandAsItsOptionDoes) {
   const Shell shell;
   EXPECT_EQ(shell.run("seedbed help run").out, shell.run("seedbed run --help").out);
   EXPECT_EQ(shell.run("seedbed help").out, shell.run("seedbed --help").out);
-  EXPECT_TRUE(is_one_error(shell.run("seedbed help rnu").err, "did you mean 'run'?"));
+  EXPECT_TRUE(is_one_error(shell.run("seedbed help rnu").err, "(try: seedbed run --help)"));
 }
 
 TEST(Completion, KnowsWhatMayComeNext) {

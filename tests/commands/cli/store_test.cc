@@ -57,7 +57,8 @@ TEST(HuntStore, GoesOnWhereItWasAndCountsWhatBelongsToTheQuestion) {
   EXPECT_EQ(more["failures"], alone["failures"]);
   EXPECT_EQ(more["verdicts"], alone["verdicts"]);
   const Ran text = shell.run("seedbed hunt kv/faults --mutant kv.forgetful --seeds 100 --store s");
-  EXPECT_NE(text.out.find("80 of 100 seeds were run before"), std::string::npos) << text.out;
+  EXPECT_NE(text.out.find("80 of 100 seeds, which earlier hunts have run"), std::string::npos)
+      << text.out;
 }
 
 TEST(HuntStore, TheScriptKeepsResultsInItsTreeUnlessToldOtherwise) {

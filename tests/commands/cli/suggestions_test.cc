@@ -66,6 +66,16 @@ void expect_all_work(const Shell& shell, const Ran& report) {
   }
 }
 
+// The one suggestion of a failure's report prints the details, which have the others.
+Ran with_details(const Shell& shell, const Ran& report) {
+  const std::vector<Suggested> all = suggested_by(report.out);
+  if (all.size() != 1) return report;
+  EXPECT_TRUE(all.front().command.ends_with(" --details")) << report.out;
+  const Ran details = shell.run(all.front().command);
+  EXPECT_EQ(details.code, report.code);
+  return details;
+}
+
 struct Example {
   std::string protocol;
   std::string good;    // a scenario that passes
@@ -84,7 +94,7 @@ class Suggestions : public testing::TestWithParam<Example> {
 TEST_P(Suggestions, AfterAPassWork) {
   const Ran ran = shell.run(program("seedbed") + " run " + GetParam().good + " --seed 42");
   EXPECT_EQ(ran.code, 0) << ran.out;
-  expect_all_work(shell, ran);
+  expect_all_work(shell, with_details(shell, ran));
 }
 
 TEST_P(Suggestions, AfterAViolationMakeItSmallAndReadable) {
@@ -92,7 +102,7 @@ TEST_P(Suggestions, AfterAViolationMakeItSmallAndReadable) {
   const Ran ran = shell.run(program("seedbed") + " run " + example.broken + " --seed 1 --mutant " +
                             example.mutant);
   EXPECT_EQ(ran.code, 1) << ran.out;
-  expect_all_work(shell, ran);
+  expect_all_work(shell, with_details(shell, ran));
   EXPECT_TRUE(std::filesystem::exists(shell.path("small.repro")));
   EXPECT_TRUE(std::filesystem::exists(shell.path("run.seedtrace")));
 }
@@ -121,13 +131,7 @@ TEST(SuggestionsOf, AHuntWork) {
   const std::string hunt = program("seedbed") + " hunt crdt/counter --store none --seeds ";
   const Ran found = shell.run(hunt + "3 --mutant crdt_counter.b07-memory-only");
   EXPECT_EQ(found.code, 1) << found.out;
-  EXPECT_NE(found.out.find("shrink run.repro"), std::string::npos) << found.out;
-  for (const auto& [why, command] : suggested_by(found.out)) {
-    const Ran ran =
-        shell.run(command + (command.find(" shrink ") == std::string::npos ? "" : " --time 500ms"));
-    EXPECT_EQ(ran.code, command.find(" shrink ") == std::string::npos ? 1 : 0)
-        << command << ran.err;
-  }
+  expect_all_work(shell, with_details(shell, found));
 }
 
 TEST(SuggestionsOf, TheListOfMutantsShowThem) {

@@ -86,7 +86,7 @@ TEST(RunTwice, NamesTheFirstEventThatDiffersAndItsCauses) {
   const Shell shell;
   const Ran same = shell.run("seedbed run kv/calm --seed 42 --twice");
   EXPECT_EQ(same.code, 0);
-  EXPECT_NE(same.out.find("run twice: the same"), std::string::npos) << same.out;
+  EXPECT_NE(same.out.find("run twice   the same"), std::string::npos) << same.out;
   for (const std::string mutant : {"kv.address", "kv.static"}) {
     const std::string line = "seedbed run kv/calm --seed 42 --twice --mutant " + mutant;
     const Ran different = shell.run(line);

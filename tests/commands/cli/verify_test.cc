@@ -24,7 +24,7 @@ TEST(CheckVerdict, ShowsTheSmallestContradiction) {
   EXPECT_NE(text.out.find("3 of 4 operations contradict each other"), std::string::npos)
       << text.out;
   EXPECT_NE(text.out.find("<- completes the contradiction"), std::string::npos);
-  EXPECT_NE(text.out.find("could have been told: returned \"2\", or returned \"3\""),
+  EXPECT_NE(text.out.find("should be   read() by c3 returned \"2\", or returned \"3\""),
             std::string::npos)
       << text.out;
   EXPECT_TRUE(shell.read("stale.html").starts_with("<!doctype html>"));  // web/test opens one

@@ -94,7 +94,7 @@ TEST(Components, BlameOnlyTheGroupThatHasTheBug) {
                                      .node_names = node_names(scenario),
                                      .servers = 5,
                                      .events = log.events()});
-  EXPECT_NE(report.find("the component right (raft) makes was broken"), std::string::npos);
+  EXPECT_NE(report.find("\n  right:"), std::string::npos) << report;
   EXPECT_EQ(report.find("left:"), std::string::npos) << report;
 }
 

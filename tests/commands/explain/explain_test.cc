@@ -70,7 +70,7 @@ TEST_F(Explain, NamesTheOneCrashAmongHundredsOfFaults) {
   EXPECT_TRUE(has(decisive[0]["line"], "crash n2 (LEADER t1) from 1.067 s")) << decisive;
   EXPECT_EQ(decisive[0]["without"], "pass");
   EXPECT_EQ(decisive[0]["necessary"], true);
-  EXPECT_TRUE(has(found["summary"].dump(), "one is necessary")) << found["summary"];
+  EXPECT_TRUE(has(found["summary"].dump(), "Without it the run passes")) << found["summary"];
   EXPECT_EQ(replay_edited(found, "decisive", /*keeps_flagged=*/false)["verdict"], "pass");
   EXPECT_EQ(replay_edited(found, "sufficient", /*keeps_flagged=*/true)["check"], "CommitTermRule");
 
@@ -88,8 +88,7 @@ TEST_F(Explain, NamesTheOneCrashAmongHundredsOfFaults) {
 TEST_F(Explain, CallsAFaultSufficientIfTheRunAlsoFailsWithoutIt) {
   const Json found =
       explain("raft/everything --seed 1 --mutant raft.b18-snapshot-without-configuration");
-  EXPECT_TRUE(has(found["summary"].dump(), "one is sufficient, but not necessary"))
-      << found["summary"];
+  EXPECT_TRUE(has(found["summary"].dump(), "Other faults can do the same")) << found["summary"];
   for (const Json& fault : found["faults"]) {
     if (fault["decisive"] == false) continue;
     EXPECT_EQ(fault["sufficient"], true);

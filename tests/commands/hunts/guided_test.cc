@@ -139,7 +139,7 @@ TEST(Guided, OptionsWithoutMeaningAreRefused) {
 
 TEST(Estimate, BoundsTheFailureRateOnlyIfNothingFailed) {
   const Shell shell;
-  const Ran text = shell.run("seedbed hunt kv/faults --seeds 90 --store s");
+  const Ran text = shell.run("seedbed hunt kv/faults --seeds 90 --store s --details");
   EXPECT_NE(text.out.find("fewer than 1 uniform seed in 30 fails"), std::string::npos) << text.out;
   const auto estimate = shell.run(kGuided + "uniform --seeds 90").json()["estimate"];
   EXPECT_GT(estimate["features"], 5);

@@ -108,7 +108,7 @@ class GitHub(ProjectTest):
     def test_a_bug_is_found_fixed_and_caught_when_it_returns(self):
         inputs = {"scenarios": "scenarios/*.textproto", "upload_sarif": "true"}
         self.assertEqual(self.job(**inputs, arguments="--fail-fast --workers 1"), 1, self.log)
-        self.assertIn("seeds from 16 on", self.log)
+        self.assertIn("bank.textproto  seed 16, explorer auto", self.log)
         self.assertIn("\n    FOUND ", self.summary)
         ((level, properties, message),) = workflow_commands(self.log)
         self.assertEqual((level, properties["file"]), ("error", "scenarios/bank.py"))
@@ -142,10 +142,10 @@ class GitHub(ProjectTest):
     def test_a_second_attempt_has_the_store_of_a_job_that_failed(self):
         inputs = {"scenarios": "bank", "arguments": "--fail-fast --workers 1"}
         self.assertEqual(self.job(**inputs), 1, self.log)
-        self.assertNotIn("were run before", self.log)
+        self.assertNotIn("earlier hunts have run", self.log)
         (reproducer,) = self.artifact.glob("found/*.repro")
         self.assertEqual(self.job(**inputs, time="1ms"), 1, self.log)
-        self.assertIn("were run before", self.log)
+        self.assertIn("earlier hunts have run", self.log)
         ((_, _, message),) = workflow_commands(self.log)
         self.assertIn(reproducer.name, message)
         self.assertTrue((self.artifact / "found" / reproducer.name).is_file())
@@ -260,4 +260,4 @@ class GitLab(ProjectTest):
         self.assertEqual(found, [".html", ".repro"])
         self.set_bug(False)
         self.assertEqual(self.job(0)[1], [])
-        self.assertIn("were run before", self.job(0)[0])
+        self.assertIn("earlier hunts have run", self.job(0)[0])

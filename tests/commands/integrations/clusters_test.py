@@ -104,7 +104,7 @@ class Parallel(ClusterTest):
         for host, shard in [("alpha", "shard-1"), ("beta", "shard-2")]:
             shards = (self.place / host).glob("project/out/shard-*")
             self.assertEqual([one.name for one in shards], [shard])
-        self.assertIn("were run before", (self.project / "out/shard-1/hunt.txt").read_text())
+        self.assertIn("earlier hunts have run", (self.project / "out/shard-1/hunt.txt").read_text())
 
     def test_wrong_arguments_are_named(self):
         for arguments, cause in [

@@ -273,7 +273,7 @@ class Inside(Case):
 
     def test_a_command_sees_the_files_of_its_moment_and_changes_nothing(self):
         file = self.server.keep("s.textproto")
-        self.assertIn("--inside n1", self.server.seedbed(FOUND, "replay", file).text)
+        self.assertIn("--inside n1", self.server.seedbed(FOUND, "replay", file, "--details").text)
         inside = ["replay", file, "--inside", "counter"]
         self.assertEqual(self.server.seedbed(PASS, *inside, "--", "cat", "/data/log").stdout,
                          "1\n2\n3\n")

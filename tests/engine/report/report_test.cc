@@ -159,12 +159,12 @@ TEST(Report, WeaknessAndBrokenAssumptionHaveTheirOwnOpening) {
   const std::string weakness = render(story_input(run.story, result));
   EXPECT_TRUE(
       weakness.starts_with("EXPECTED WEAKNESS  demo/partitions  seed 42  mutant demo.b01-forget\n"
-                           "  A weakness that demo is known to have showed itself.\n"));
+                           "  This is a documented weakness of demo, and not a bug.\n"));
   result.verdict = Verdict::kAssumptionBroken;
   const std::string broken = render(story_input(run.story, result));
   EXPECT_TRUE(
       broken.starts_with("ASSUMPTION BROKEN  demo/partitions  seed 42  mutant demo.b01-forget\n"
-                         "  The environment went beyond what demo promises to survive.\n"));
+                         "  The faults went beyond what demo promises to survive.\n"));
 }
 
 TEST(Report, FrequentFaultsDoNotHideAnEarlierOneOfAnotherKind) {
@@ -174,7 +174,9 @@ TEST(Report, FrequentFaultsDoNotHideAnEarlierOneOfAnotherKind) {
   RunResult result = story_result(story);
   result.verdict = Verdict::kViolation;
   const std::string text = render(story_input(story, result));
-  EXPECT_NE(text.find("4 earlier ones of these kinds"), std::string::npos) << text;
+  EXPECT_NE(text.find("13 faults struck before the failure, 8 of them not listed"),
+            std::string::npos)
+      << text;
   EXPECT_NE(text.find("crash n1, "), std::string::npos) << text;
 }
 

@@ -69,7 +69,7 @@ TEST_F(StateTrail, FollowsAValueThroughMessagesAndDrawsItsOriginHoweverOld) {
   for (int i = 0; i < 2000; ++i) store(1, "k12=7");
   const ReportInput input = fail({.actual = "k1 = 7", .expected = "k1=5"});
   EXPECT_EQ(steps(input), path);
-  const std::string text = render_failure(input);
+  const std::string text = render_failure(input, {.details = true});
   for (const char* part : {"n3  stores: k1=7  [earliest found with k1=7]", "<- (b)"})
     EXPECT_NE(text.find(part), std::string::npos) << text;
   EXPECT_EQ(render_brief(input, 12).find("(b)"), std::string::npos);
@@ -111,10 +111,9 @@ TEST_F(StateTrail, NamesTheFileOfACitedWriteThatHasNoWording) {
   EXPECT_EQ(trail[0].text, "changes the file checkpoint");
 }
 
-TEST_F(StateTrail, HasRareProbesButNoRoutineOnes) {
-  const EventIndex rare = emit(1, {.kind = EventKind::kReached, .name = "installed"});
-  for (int i = 0; i < 20; ++i) emit(1, {.kind = EventKind::kReached, .name = "batched"});
-  EXPECT_EQ(steps(fail({})), std::vector{rare});
+TEST_F(StateTrail, HasNoProbes) {
+  emit(1, {.kind = EventKind::kReached, .name = "installed"});
+  EXPECT_EQ(steps(fail({})), std::vector<EventIndex>());
 }
 
 TEST_F(StateTrail, OfAnyEventsIsBoundedAndEndsAtTheFact) {

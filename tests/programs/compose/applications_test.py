@@ -57,7 +57,7 @@ class Late(Application):
 
     def test_an_eventual_set_passes_with_a_late_item_and_says_that_it_looked_again(self):
         self.write_store("environment: {LAST_LATE_S: 300}", self.EVENTUAL)
-        self.assertIn("looked again: the final turns of user", self.run_project(PASS))
+        self.assertIn("failed at first: the final turns of user", self.run_project(PASS))
 
     def test_an_eventual_set_fails_with_a_lost_item_and_with_a_duplicate(self):
         self.write_store("environment: {DROP: c2.3}", self.EVENTUAL)
@@ -84,8 +84,9 @@ class Late(Application):
 
     def test_a_duplicate_is_named_and_its_traffic_shown_as_text(self):
         self.write_store("environment: {TWICE: c2.15}")
-        report = self.run_project(FOUND)
+        report = self.run_project(FOUND, "--details")
         self.assertIn("Linearizable: c2.15 is there twice", report)
+        self.assertIn("Should be: an answer with c2.15 once", report)
         self.assertIn("Traffic about c2.15 (", report)
         self.assertIn('GET / => 200 OK ["c2.', report)  # it was compressed
 
@@ -152,7 +153,7 @@ class TimeScales(Application):
         project.write_text(project.read_text().replace(
             f"command: {PYTHON} item_store.py",
             f"command: sh -c 'test -e /data/items && sleep 2; exec {PYTHON} item_store.py'"))
-        self.assertIn("pass 5", self.hunt(PASS, 5))
+        self.assertIn("5 runs, seeds 1..5 Every run passed.", self.hunt(PASS, 5))
 
     def test_the_default_faults_outlast_a_worker_that_gives_up_after_six_seconds(self):
         self.write("impatient.py", """
@@ -534,7 +535,7 @@ class StandIns(Application):
             query = f"SELECT 1 WHERE now() < pg_postmaster_start_time() + interval '{seconds} s'"
             self.write_database("environment: {POSTGRES_PASSWORD: x}",
                                 f'no_rows: {{done: "{query}"}}')
-            self.assertIn("looked again: the query done", self.run_project(code))
+            self.assertIn("failed at first: the query done", self.run_project(code))
 
 
 if __name__ == "__main__":

@@ -266,7 +266,7 @@ class SharedVolumes(Case):
     def test_the_control_of_a_hunt_puts_the_common_disk_back(self):
         self.write_pair("while sleep 0.1; do echo >>/out/a; done", "exec sleep 999", NO_FAULTS)
         report = self.seedbed(None, "hunt", "compose.yaml", "--seeds", "1", "--store", "none")
-        self.assertIn("pass 1", report)
+        self.assertIn("Every run passed", report)
         self.assertNotIn("died", report)
 
     def test_a_paused_writer_holds_nobody_up(self):

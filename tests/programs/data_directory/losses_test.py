@@ -296,13 +296,12 @@ class Reports(Case):
             fsync(create("new")), os.rename("new", "db"), write(log, b"abc"), write(log, b"de")
             for name in range(50): create(str(name))""", LOSE_ALL + one_fault("crash"))
         for words in (("run", "s.textproto", "--seed", "1", "--trace", "t"), ("check", "t")):
-            report = " ".join(self.seedbed(*words).stdout.split())
-            for line in ("What power cuts lost",
-                         "n1 the new name /data/new; ext4 would keep that: try --set "
+            report = " ".join(self.seedbed(*words, "--details").stdout.split())
+            for line in ("power cut lost the new name /data/new; ext4 would keep that: try --set "
                          "options.data.file_system=ext4",
-                         "n1 the rename of /data/new to /data/db; ext4 could lose that too",
-                         "n1 data of 2 writes in bytes 0 to 4 of /data/log; ext4 could lose",
-                         "n1 49 more"):
+                         "power cut lost the rename of /data/new to /data/db; ext4 could lose",
+                         "power cut lost data of 2 writes in bytes 0 to 4 of /data/log; ext4",
+                         "power cut lost 49 more"):
                 self.assertIn(line, report)
 
 

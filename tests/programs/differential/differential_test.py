@@ -38,11 +38,12 @@ class Case(unittest.TestCase):
         (self.folder / "s.textproto").write_text(
             f'protocol: "servers" role {{ name: "s" count: {count} command: "{command}" }}\n'
             f"options {{ show_stderr: true {options} }} limits {{ settle_ms: 600000 }}")
-        ran = subprocess.run([SEEDBED, "run", "s.textproto", "--seed", "1"], cwd=self.folder,
-                             capture_output=True, text=True, stdin=subprocess.DEVNULL, check=False)
+        ran = subprocess.run([SEEDBED, "run", "s.textproto", "--seed", "1", "--twice"],
+                             cwd=self.folder, capture_output=True, text=True,
+                             stdin=subprocess.DEVNULL, check=False)
         if "need the supervisor" in ran.stderr:
             self.skipTest(ran.stderr.strip())
-        for expected in ("exited with status 0", "run twice: the same"):
+        for expected in ("exited with status 0", "run twice   the same"):
             self.assertTrue(expected in ran.stderr + ran.stdout, ran.stderr[-900:] + ran.stdout)
         self.report = ran.stdout
         return lines_by_case(ran.stderr)

@@ -160,7 +160,7 @@ print(sent)""")
         for line, message in (
             ("--seeds 3", "name a command"),
             ("no_such_program", "no program no_such_program"),
-            ("--seedz 3 -- true", "did you mean"),
+            ("--seedz 3 -- true", "(try: seedbed exec --workers 2 --seeds 3 -- true)"),
             ("--seeds -- true", "--seeds"),
             ("--seeds 0 true", "empty range"),
             ("--seed 1 --seeds 2 true", "choose one"),

@@ -79,7 +79,7 @@ class Races(WithProgram):
         failures = json.loads(self.call(*hunt, *stalls, code=1).stdout)["failures"]
         seed = next(run["seed"] for run in failures if run["verdict"] == "violation")
         report = self.call(SEEDBED, "run", "a.textproto", "--seed", str(seed), *stalls, code=1)
-        self.assertRegex(report.stdout, r"Stalled threads.*\n.*n1 +thread 1\S* \(stalls\) stalls")
+        self.assertRegex(report.stdout, r"What led to it\n.* a +thread 1\S* \(stalls\) stalls")
 
     def test_mistaken_options_are_named(self):
         for name, value in [("stall_percent", 101), ("stall_at", "locks"), ("max_stall_ms", 0)]:

@@ -49,9 +49,9 @@ class Evidence(Case):
         self.evidence = self.passes(f"expect.gap={kind}:{subject}")
         return hunt["missing"][0]
 
-    def text(self, code):
+    def text(self, code, *words):
         return " ".join(self.seedbed(code, "hunt", "s.textproto", "--seeds", "1", "--workers", "1",
-                                     "--store", "none", "--twice", "0").split())
+                                     "--store", "none", "--twice", "0", *words).split())
 
 
 class Table(Evidence):
@@ -73,8 +73,9 @@ class Table(Evidence):
         self.assertRegex(evidence["unknown_error"], "timed out|refused")
         self.assertEqual(evidence["notes"],
                          ["no fault struck job", "n2 (kv) served nobody", "job logged nothing"])
-        self.assertRegex(self.text(PASS), r"evidence kv: 2 faults, \d+ connections, 8 log lines; "
-                                          "job: 0 faults, 0 connections, 1 exit read back ")
+        self.assertRegex(self.text(PASS, "--details"),
+                         r"evidence kv: 2 faults, \d+ connections, 8 log lines "
+                         "job: 0 faults, 0 connections, 1 exit read back ")
 
     def test_a_hunt_with_a_finding_keeps_its_evidence_out_of_the_terminal(self):
         self.write("kv.sh", f"echo PANIC; exec {SERVER}")

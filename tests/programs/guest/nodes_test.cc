@@ -75,9 +75,9 @@ using Nodes = WithNode;
 
 TEST_F(Nodes, TimersFireInVirtualTimeAndTheRunRepeats) {
   node("broadcast", kRetryingBroadcast, kLossy);
-  const Ran ran = run();
+  const Ran ran = run("--details");
   EXPECT_EQ(ran.code, 0);
-  for (const char* part : {"run twice: the same", "Mode: supervised", "message_loss"})
+  for (const char* part : {"run twice   the same", "Mode: supervised", "message_loss"})
     EXPECT_TRUE(contains(ran.out, part));
 }
 

@@ -157,7 +157,7 @@ class Database:
         self.assertEqual(
             [checks[name]["status"] for name in ("none", "both", "only null", "wrong", "no query")],
             ["pass", "violation", "violation", "inconclusive", "inconclusive"], checks)
-        self.assertRegex(checks["both"]["message"], r"\(n +\| s\): 1 \| one; 2 \| NULL$")
+        self.assertRegex(checks["both"]["message"], r"n = 1, s = one; n = 2, s = NULL$")
         self.assertIn("absent", checks["wrong"]["message"])
 
 
@@ -314,9 +314,16 @@ class Template(Project):
                                               capture_output=True, check=False).returncode:
             self.skipTest("needs the packages postgresql-15 and python3-psycopg2")
         self.variables["PATH"] = f"{pathlib.Path(sys.executable).parent}:{self.variables['PATH']}"
-        hunt = ["hunt", "compose.yaml", "--workers", "1", "--twice", "0", "--store", "none"]
+        hunt = ["hunt", ".", "--workers", "1", "--twice", "0", "--store", "none"]
         report = self.seedbed(FOUND, *hunt, "--fail-fast", "--seeds", "3")
-        self.assertIn("booked once", report)
+        self.assertLessEqual(len(report.splitlines()), 30, report)
+        self.assertRegex(" ".join(report.split()),
+                         r"but the writes add up to .* The difference equals .* sent .* "
+                         r"Should be: \d+.* Also failed: booked once: .* the same request again")
+        shown = re.search(r"(?s)```text\n(.*?)```", (ROOT / "README.md").read_text())[1]
+        for line in shown.splitlines():  # the numbers depend on the versions of the programs
+            words = re.sub(r"(\d|\\\.)+", ".+", re.escape(" ".join(line.split())))
+            self.assertRegex(" ".join(report.split()), words)
         old, new = re.findall(r"^[-+](.*)", (self.folder / "README.md").read_text(), re.MULTILINE)
         self.write("schema.sql", (self.folder / "schema.sql").read_text().replace(old, new))
         self.seedbed(PASS, "run", "compose.yaml", "--seed", "1")

@@ -1,6 +1,7 @@
 // seedbed init, and the projects that it writes.
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <filesystem>
 #include <ostream>
 #include <string>
@@ -123,6 +124,8 @@ TEST_P(Projects, TheTestFindsTheBugAndPassesWithTheFixOfTheReadme) {
   EXPECT_TRUE(mentions(buggy, "each deposit counts once: c2 (customer) found it false"));
   EXPECT_TRUE(mentions(buggy, "What led to it"));
   EXPECT_TRUE(mentions(buggy, ".repro"));
+  const std::string report = buggy.out.substr(buggy.out.find("VIOLATION"));
+  EXPECT_LE(std::ranges::count(report.substr(0, report.find("--details")), '\n'), 39) << report;
 
   apply_fix(shell, "my bank");
   const Ran fixed = shell.run("export SEEDBED_SEEDS=1..6; " + run_test);

@@ -12,9 +12,10 @@ class Programs : public WithNodes {
 TEST_F(Programs, AnUnmodifiedOneWithThreadsRunsTwiceTheSameThoughMessagesAreLost) {
   unmodified("threading.Thread(target=lambda: (sum(range(50000)), echo(m))).start()");
   scenario("echo", "network { loss_permille { min: 50 max: 50 } }");
-  const Ran ran = run("--level unmodified");
+  const Ran ran = run("--level unmodified --details");
   EXPECT_EQ(ran.code, 0);
-  for (const char* part : {"run twice: the same", "Mode: unmodified", "message_loss", "reproduce:"})
+  for (const char* part :
+       {"run twice   the same", "Mode: unmodified", "message_loss", "reproduce:"})
     EXPECT_TRUE(has(ran.out, part));
 }
 

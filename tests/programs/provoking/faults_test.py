@@ -142,7 +142,7 @@ class Traffic(Echoes):
                 time.sleep(2)
                 read.ok("never written")
             """)
-        report = self.seedbed(FOUND, "run", "s.json", "--seed", "1")
+        report = self.seedbed(FOUND, "run", "s.json", "--seed", "1", "--details")
         self.assertNotIn("no reply", report)
         self.assertRegex(report.partition("Traffic")[2], r"(?s)GET a.*first.*second", report)
 

@@ -280,7 +280,7 @@ class Records(Case):
                            "touch /data/lock; echo serves; exec sleep 1000\n")
 
     def test_a_report_shows_the_logs_beside_the_faults(self):
-        report = self.start(self.SCENARIO, "--keep-files", "kept").stdout
+        report = self.start(self.SCENARIO, "--keep-files", "kept", "--details").stdout
         logs = report[report.index("What the nodes logged"):]
         self.assertRegex(logs, r"(?s)serves.*3\.\d+ s +== kill begins.*n\d +the lock is stale")
         self.assertEqual([path.read_text() for path in self.folder.glob("kept/n2/**/f")], ["n2"])
@@ -307,10 +307,10 @@ class Records(Case):
             return ran.stdout
 
         first = hunt("--store", "hunts.db")
-        self.assertNotIn("were run before", first)
-        self.assertIn("were run before", hunt("--store", "hunts.db"))
+        self.assertNotIn("earlier hunts have run", first)
+        self.assertIn("earlier hunts have run", hunt("--store", "hunts.db"))
         self.write("s.sh", "exec sleep 2000\n")
-        self.assertNotIn("were run before", hunt("--store", "hunts.db"))
+        self.assertNotIn("earlier hunts have run", hunt("--store", "hunts.db"))
         self.assertIn("has met at most", hunt("--extremes").lower())
 
     def test_the_guide_to_outside_services_finds_and_fixes_a_double_charge(self):
@@ -321,9 +321,9 @@ class Records(Case):
         self.write("compose.yaml", compose + hosts)
         ran = self.seedbed("hunt", "compose.yaml", "--seeds", "10", "--fail-fast", "--workers", "1",
                            "--twice", "0")
-        self.assertIn("[never logged: charged twice]", ran.stdout, ran.stderr)
+        self.assertIn("never logged: charged twice: ", ran.stdout, ran.stderr)
         self.write("shop.py", shop.replace("    for _ in", fix + "    for _ in"))
-        seed = re.search(r"seed (\d+):", ran.stdout)[1]
+        seed = re.search(r"seed (\d+)", ran.stdout)[1]
         ran = self.seedbed("run", "compose.yaml", "--seed", seed)
         self.assertEqual(ran.returncode, 0, ran.stdout + ran.stderr)
 

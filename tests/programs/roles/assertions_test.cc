@@ -42,10 +42,10 @@ TEST_F(Assertions, TheShrinkerKeepsTheAssertionWithOneTurnAndOneLostMessage) {
   ASSERT_EQ(seedbed("shrink r.repro --out small.repro --time 1h").code, 0);
   const std::string small = shell.read("small.repro");
   EXPECT_EQ(small.find("choice {"), small.rfind("choice {")) << small;
-  const std::string report = seedbed("replay small.repro").out;
+  const std::string report = seedbed("replay small.repro --details").out;
   EXPECT_TRUE(has(report, "counted once: n1 (store) found it false at node.py:8: client="));
   EXPECT_TRUE(has(report, "count_ok"));
-  EXPECT_TRUE(has(report, "FAILS: counted once"));
+  EXPECT_TRUE(has(report, "fails `counted once`"));
   EXPECT_TRUE(has(report, "1 server, 1 client;"));
   EXPECT_TRUE(ends(seedbed("check t.seedtrace --json").json(), "violation", "counted once"));
 }

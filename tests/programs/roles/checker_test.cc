@@ -48,7 +48,7 @@ checked = {"all agree": 2, "other": 1}
 print(json.dumps({"checked": checked, "findings": found * (len(seen) > 1)}, indent=1)))");
   const std::string report = seedbed("run s.textproto --seed 1 --trace t.seedtrace").out;
   EXPECT_TRUE(has(report, "all agree: c2 and c3 differ"));
-  EXPECT_TRUE(has(report, R"(c3 observes sees ["c3"])"));
+  EXPECT_TRUE(has(report, R"(c3: observes sees ["c3"])"));
   EXPECT_TRUE(ends(seedbed("check t.seedtrace --json").json(), "violation", "all agree"));
   EXPECT_TRUE(ends(run("--set 'role[user].count=1'"), "pass"));
 }

@@ -31,8 +31,8 @@ TEST_F(RecordedHistory, AStaleReadIsNotLinearizableButSequential) {
       "c3 do('read', None, 'x').ok(1)";
   EXPECT_TRUE(ends(judge("", script), "violation", "Linearizable", "by c3"));
   const std::string report = seedbed("run s.textproto --seed 1").out;
-  EXPECT_TRUE(has(report, "write(x, 2) ok"));
-  EXPECT_TRUE(has(report, "read(x) ok: 1"));
+  EXPECT_TRUE(has(report, R"(c2: write(x,"2") completed)"));
+  EXPECT_TRUE(has(report, R"(Should be: "2")"));
   EXPECT_TRUE(ends(judge("consistency: 'sequential'", script), "pass"));
   EXPECT_TRUE(ends(judge("consistency: 'sequential'", script + "\nc2 do('read', None, 'x').ok(1)"),
                    "violation", "Sequential"));
@@ -62,7 +62,7 @@ TEST_F(RecordedHistory, TheModelDecidesAboutTheOrderOfAQueue) {
       "c2 do('enqueue', 'a').ok()\nc2 do('enqueue', 'b').ok()\n"
       "c3 do('drain').ok(['b', 'a'])";
   EXPECT_TRUE(ends(judge("", script), "violation", "Linearizable"));
-  EXPECT_TRUE(has(seedbed("run s.textproto --seed 1").out, R"(drain() ok: ["b","a"])"));
+  EXPECT_TRUE(has(seedbed("run s.textproto --seed 1").out, R"(c3: dequeue() returned "b")"));
   EXPECT_TRUE(ends(judge("model: 'unordered-queue'", script), "pass"));
 }
 

@@ -62,7 +62,7 @@ class Case(unittest.TestCase):
         ended = self.seedbed("run s.textproto --seed 1 --twice", "options.show_stderr=true",
                              *settings, code=code)
         self.report = " ".join(ended.stdout.split())
-        self.assertIn("run twice: the same", ended.stdout + ended.stderr)
+        self.assertIn("run twice the same", self.report)
         lines = re.findall(rf"(\d+\.\d+) ?s? +{node}\b.*SAID (.*)", ended.stderr)
         return [(float(time), words) for time, words in dict.fromkeys(lines)]
 

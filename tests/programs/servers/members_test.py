@@ -106,7 +106,7 @@ class Members(Case):
         self.cluster("""count: 2 spares: 1 command: "sleep 99" ready: "true" add_member: "true"
             remove_member: "true" """, dose("add_server"), dose("remove_server"))
         said = self.seedbed(PASS, *HUNT, "--seeds", "8", "--explorer", "auto")
-        self.assertRegex(said, "remove_server [1-9]")
+        self.assertRegex(said, r"remove_server \([1-9]")
 
     def test_a_spare_runs_only_once_it_is_added_and_gets_the_lists(self):
         self.cluster("""count: 4 spares: 2 command: "sh -c 'echo first {peers|{name}}; sleep 99'"

@@ -163,8 +163,8 @@ class Twice(Case):
 class HonestPrograms(Case):
     def test_every_kind_of_output_repeats_and_replays(self):
         self.sender("\n".join(OUTPUTS.values()), source="cat value")
-        self.assertIn("run twice: the same compared " + ", ".join(ALL),
-                      self.seedbed(f"{RUN} --trace t --record r"))
+        self.assertIn("run twice the same compared " + ", ".join(ALL),
+                      self.seedbed(f"{RUN} --twice --trace t --record r"))
         for file in "tr":
             replayed = self.comparison("replay", file)
             self.assertEqual(replayed["compared"][-3:], ALL[1:])

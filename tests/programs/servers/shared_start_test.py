@@ -71,13 +71,13 @@ class SharedStart(unittest.TestCase):
             time.sleep(0.01)
 
     def test_twenty_runs_share_a_start_and_a_hunt_says_why_they_have_no_snapshot(self):
-        hunt = [*AUTO, "--seeds", "24"]
+        hunt = [*AUTO, "--seeds", "24", "--details"]
         with_snapshots = self.seedbed(*hunt)
         without = " ".join(self.seedbed(*hunt, *WITHOUT_SNAPSHOTS).split())
         self.assertRegex(with_snapshots, "^PASS")
         self.assertNotIn("no snapshot", with_snapshots)
         self.assertIn("show_stderr shows each run from its start (20 times)", without)
-        events = with_snapshots.split(" events")[0].split()[-1]
+        events = with_snapshots.split(" events,")[0].split()[-1]
         self.assertIn(f" {events} events", without)
 
     def test_a_finding_replays_from_the_start_with_the_same_hash(self):

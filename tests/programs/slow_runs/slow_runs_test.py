@@ -179,7 +179,7 @@ class Limits(Case):
         found = self.result("explain whole.repro --time 9m", code=130, STUCK="9")
         whole, *variants = map(int, self.read("lengths").split())
         self.assertLess(min(variants), whole)  # fewer crashes alone would make a history longer
-        self.assertRegex(str(found["summary"]), "faults, one is [a-z, ]+: client_crash")
+        self.assertRegex(str(found["summary"]), "The cause is one fault of [0-9]+: client_crash")
 
     def test_explain_names_the_crash_and_no_point_of_no_return_before_it(self):
         found = self.result("explain whole.repro --time 9m")

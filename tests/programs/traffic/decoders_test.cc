@@ -228,7 +228,7 @@ TEST(Decoders, AnHttpBodyWithoutALengthShowsItsPiecesAndEndsWithTheStream) {
   wire.send(kClient, "GET /watch HTTP/1.0\r\n\r\n");
   EXPECT_EQ(wire.send(kServer, "HTTP/1.0 200 OK\r\n\r\none"), "HTTP reply part: 200 OK .. one");
   EXPECT_EQ(wire.send(kServer, "two"), "HTTP reply part: 200 OK .. two");
-  EXPECT_EQ(wire.send(kServer, "", true), "HTTP reply: 200 OK onetwo [FIN]");
+  EXPECT_EQ(wire.send(kServer, "", true), "HTTP reply: 200 OK onetwo");
 }
 
 TEST(Conversation, OtherProtocolsGetNoWording) {

@@ -21,7 +21,8 @@ class Case(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
         cls.folder = cls.enterClassContext(tempfile.TemporaryDirectory())
-        ran = cls.command(SEEDBED, "run", SCENARIO, "--seed", "1", "--trace", "t.trace")
+        ran = cls.command(SEEDBED, "run", SCENARIO, "--seed", "1", "--trace", "t.trace",
+                          "--details")
         if "need the supervisor" in ran.stderr:
             raise unittest.SkipTest(ran.stderr.strip())
         cls.report = ran.stdout + ran.stderr
@@ -43,15 +44,16 @@ class Reports(Case):
         post = 'customer c3 -> api n2 POST /orders [Idempotency-Key: plum] {"cents": 5}'
         charge = ["api n2 -> db n1 INSERT INTO charges VALUES ('plum') => INSERT 0 1",
                   "api n2 -> db n1 COMMIT => COMMIT"]
-        created = "customer c3 <- api n2 201 Created <b>x</b> [FIN]"
+        created = "customer c3 <- api n2 201 Created <b>x</b>"
         self.assertEqual(self.section("Traffic about plum"),
                          [post, *charge, "customer c3 -> api n2 (closes the connection)", post,
                           created, *charge, created])
 
-    def test_the_diagram_has_both_requests_and_their_sql(self):
-        diagram = " ".join(self.section("What led to it"))
-        self.assertEqual(len(re.findall(r"POST /orders[^]]*plum\]", diagram)), 2, diagram)
-        self.assertEqual(diagram.count("('plum')"), 2, diagram)
+    def test_the_default_report_has_both_requests_and_no_sql(self):
+        self.report = self.command(SEEDBED, "check", "t.trace").stdout
+        first, second = self.section("What led to it")
+        self.assertIn("c3 -> api POST /orders [Idempotency-Key: plum]", first)
+        self.assertIn("c3 -> api the same request again", second)
 
     def test_the_logs_have_the_lines_that_name_the_key(self):
         lines = self.section("What the nodes logged")

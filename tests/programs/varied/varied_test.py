@@ -108,7 +108,7 @@ class Workloads(Case):
         self.assertGreaterEqual(int(drawn["workload.max_value_bytes"]), 3000)
         for code, size in (PASS, 0), (FOUND, 10**7):
             sets = f"workload.max_value_bytes={size}", "workload.omitted_operations=6"
-            report = self.seedbed(code, "run", "s.textproto", "--seed", "1", sets=sets)
+            report = self.seedbed(code, "run", "s.textproto", "--seed", "1", "--details", sets=sets)
             self.assertRegex(report, "omitted +get, scan\n")
 
     def test_a_hunt_says_when_busy_clients_skip_many_turns(self):

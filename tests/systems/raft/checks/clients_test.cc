@@ -24,7 +24,7 @@ CheckResult acknowledged_out_of_nowhere(const TransactionStep& step) {
 
 TEST(AcknowledgedIsDurable, WantsAnEntryForATransactionThatWrites) {
   EXPECT_EQ(acknowledged_out_of_nowhere(TransactionStep::write("x", "1")).message,
-            "operation #2000001 was acknowledged, and no server has executed it");
+            "txn([write x 1]) was acknowledged, but no server has executed it");
 }
 
 TEST(AcknowledgedIsDurable, WantsNoneForATransactionThatOnlyReads) {
