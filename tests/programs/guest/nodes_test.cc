@@ -236,9 +236,9 @@ TEST_F(Nodes, AReproducerReplaysAtTheLevelAtWhichItWasRecorded) {
   run("--json --record supervised.repro");
   run("--json --level unmodified --record watched.repro");
   shell.run("sed '/supervision {/,/}/d' watched.repro >released.repro");
-  EXPECT_TRUE(contains(seedbed("replay supervised.repro").out, "Mode: supervised"));
+  EXPECT_TRUE(contains(seedbed("replay supervised.repro --details").out, "Mode: supervised"));
   for (const std::string file : {"watched.repro", "released.repro"}) {
-    const std::string report = seedbed("replay " + file).out;
+    const std::string report = seedbed("replay --details " + file).out;
     EXPECT_TRUE(contains(report, "Mode: unmodified"));
     EXPECT_TRUE(contains(report, "the same run, event by event"));
   }
@@ -334,7 +334,7 @@ TEST_F(Fallback, ItsRecordsReplayWithoutTheSupervisorEverywhere) {
   run("--json --record r.repro --trace t.seedtrace");
   prefix.clear();
   for (const std::string file : {"r.repro", "t.seedtrace"}) {
-    const std::string report = seedbed("replay " + file).out;
+    const std::string report = seedbed("replay --details " + file).out;
     EXPECT_TRUE(contains(report, "Mode: unmodified"));
     EXPECT_TRUE(contains(report, ", event by event"));
   }

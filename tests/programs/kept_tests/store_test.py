@@ -15,7 +15,7 @@ BANK = [*HUNT, "bank.textproto", "--seeds", "4"]
 class Store(ProjectTest):
     def hunt(self, code, *arguments, **variables):
         """True if the store has answered."""
-        return "run before" in self.seedbed(code, *arguments, **variables)
+        return "earlier hunts have run" in self.seedbed(code, *arguments, **variables)
 
     def test_real_servers_run_again_when_a_variable_has_changed(self):
         hunt = [*HUNT, "kv.textproto", "--seeds", "1", "--store", "s"]
