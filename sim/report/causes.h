@@ -8,7 +8,7 @@ namespace seedbed {
 // True if the table lists the facts. The packets of real servers make a poor diagram.
 bool has_table_of_facts(const ReportInput& input);
 
-// With `style.details`, more faults are listed, and operations stand in for their HTTP requests.
+// With `style.details`, the table has more faults, and one row for each HTTP operation.
 void write_causes(Page& page, const ReportInput& input, const ReportStyle& style);
 
 }  // namespace seedbed

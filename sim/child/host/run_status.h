@@ -3,7 +3,7 @@
 //
 //   RunStatus status;
 //   own_inputs(scenario).status = &status;
-//   status.text()   // "set-up, 3.2 s simulated; n1 (db) is not ready yet"
+//   status.text()   // "set-up, 3.2 s simulated; not ready yet: n1 (db)"
 #pragma once
 
 #include <functional>

@@ -56,7 +56,7 @@ struct ShrinkOptions {
   size_t workers = 0;
   // Whether `budget` is processor time for each worker, instead of elapsed time.
   bool counts_processor_time = false;
-  // If not 0: ends after so many runs, which like `events` does not depend on the machine.
+  // The search ends after this many runs, on any machine. 0 means no limit.
   uint64_t runs = 0;
 };
 

@@ -13,7 +13,7 @@
 namespace seedbed::programs {
 namespace {
 
-// A program that starts may compute for long between two steps of simulated time.
+// After the set-up, events are too frequent to write a status for each.
 constexpr uint64_t kEventsBetweenStatuses = 64;
 
 class StatusWriter final : public EventSink {

@@ -239,6 +239,11 @@ class Slips(Case):
             self.seedbed(REFUSED, typed)
             self.assertIn(f"(try: seedbed {meant})", self.log)
 
+    def test_the_command_that_is_suggested_for_a_fault_injects_it(self):
+        self.seedbed(REFUSED, "run raft/calm --seed 1 --fault partition")
+        meant = re.search(r"\(try: seedbed (.*)\)", self.log)[1]
+        self.assertIn("partition (1)", self.seedbed(PASS, meant))
+
     def test_a_refusal_without_such_a_command_names_what_is_missing(self):
         for typed, advice in {"hnut": "did you mean 'hunt'?",
                               "run raft": "(seedbed list scenarios raft)",

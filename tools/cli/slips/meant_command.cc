@@ -189,7 +189,9 @@ class CommandRepair {
         fault != nullptr && has_option("--set") && !fault->is_rate()) {
       options_.insert(
           options_.end(),
-          {"--set", fmt::format("faults.dose[{0}]={{fault: \"{0}\" duration_ms: 500}}", word)});
+          {"--set",
+           fmt::format("faults.dose[{0}]={{fault: \"{0}\" duration_ms {{ min: 500 max: 500 }}}}",
+                       word)});
       return true;
     }
     if (!is_first_argument(word)) return false;
@@ -286,7 +288,7 @@ class CommandRepair {
     }
   }
 
-  // "raft partitions", "raft.partitions" and "raft:partitions" mean "raft/partitions".
+  // "raft partitions" means "raft/partitions".
   void join_scenario_names() {
     if (is_one_of(verb_.front(), {"list", "learn", "init", "exec"})) return;
     for (size_t i = 0; i < operands_.size(); ++i) {
