@@ -50,7 +50,8 @@ Setup setup_within(const Setup& run, std::vector<NodeId> servers) {
           .mutant = run.mutant,
           .workload = run.workload,
           .liveness_bound = run.liveness_bound,
-          .scenario = run.scenario};
+          .scenario = run.scenario,
+          .patience = run.patience};
 }
 
 struct PrimaryBackupPlace {

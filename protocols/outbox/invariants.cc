@@ -570,9 +570,9 @@ std::unique_ptr<Checker> make_permits_once(NodeId cache) {
 std::unique_ptr<Checker> make_drained(Disks disks, const Parts& parts) {
   return std::make_unique<OutboxDrained>(std::move(disks), parts);
 }
-std::unique_ptr<Checker> make_progress(const Parts& parts, std::vector<NodeId> clients,
-                                       Duration bound) {
-  return std::make_unique<services::ServedAgain>(parts.complete, std::move(clients), bound);
+std::unique_ptr<Checker> make_progress(const Parts& parts, const std::vector<NodeId>& clients,
+                                       Duration bound, Duration patience) {
+  return std::make_unique<services::ServedAgain>(parts.complete, clients, bound, patience);
 }
 
 }  // namespace seedbed::outbox

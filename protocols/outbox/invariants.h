@@ -160,7 +160,7 @@ std::unique_ptr<Checker> make_permits_once(NodeId cache);
 std::unique_ptr<Checker> make_drained(Disks disks, const Parts& parts);
 
 // sim/check/replicas/progress.h, not promised if the database does not come back.
-std::unique_ptr<Checker> make_progress(const Parts& parts, std::vector<NodeId> clients,
-                                       Duration bound);
+std::unique_ptr<Checker> make_progress(const Parts& parts, const std::vector<NodeId>& clients,
+                                       Duration bound, Duration patience = {});
 
 }  // namespace seedbed::outbox

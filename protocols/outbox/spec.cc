@@ -135,6 +135,10 @@ bool writes_unique_values(const Setup& setup) {
          (setup.scenario == nullptr || setup.scenario->workload().odd_data_percent() == 0);
 }
 
+std::unique_ptr<Checker> progress_of_parts(const Setup& setup, const MakeChecker& /*make*/) {
+  return make_progress(parts_of(setup), setup.clients, setup.liveness_bound, setup.patience);
+}
+
 std::vector<CheckSpec> checks() {
   using Checked = std::unique_ptr<Checker>;
   std::vector<CheckSpec> specs{
@@ -194,10 +198,7 @@ std::vector<CheckSpec> checks() {
          return make_backlog_cleared(disks_of(setup), options_of(setup), 8 * excess_delay(setup));
        }},
       recovery_check(),
-      standard_check("Progress",
-                     [](const Setup& setup, const MakeChecker&) {
-                       return make_progress(parts_of(setup), setup.clients, setup.liveness_bound);
-                     }),
+      standard_check("Progress", progress_of_parts),
   };
   add_assumption(specs, Assumption::kDisksKeep);
   add_assumption(specs, Assumption::kClocksAgree,

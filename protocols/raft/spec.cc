@@ -147,7 +147,8 @@ LivenessOptions liveness_options(const Setup& setup) {
                          .check_quorum = !options.no_check_quorum()},
           .election_timeout = ms(options.election_timeout_ms()),
           .time_to_apply = time_to_apply(setup),
-          .bound = setup.liveness_bound};
+          .bound = setup.liveness_bound,
+          .patience = setup.patience};
 }
 
 // What a server keeps in its memory, whatever becomes of disks.

@@ -263,8 +263,9 @@ std::vector<CheckSpec> checks_of_clients() {
     return make_excused(make(), ledger_of(setup));
   };
   const auto progress = [](const Setup& setup, const MakeChecker&) {
-    return make_progress(ledger_of(setup),
-                         {.clients = setup.clients, .bound = setup.liveness_bound});
+    return make_progress(
+        ledger_of(setup),
+        {.clients = setup.clients, .bound = setup.liveness_bound, .patience = setup.patience});
   };
   return join_checks(
       {standard_checks({"Conservation", "NoNegative", "Backing", "PaidOnce", "Books", "ForeignKeys",

@@ -1,14 +1,14 @@
 # guard_symbols.cc undoes what a fortified compiler defines, before it includes anything. The others
 # have macros of their own.
 if(EMSCRIPTEN)
-  set(of_other_platform stack_pool.cc)
+  set(of_other_platform stack_pool.cc crash/last_words.cc)
   # Its <sys/random.h> uses size_t without declaring it.
   set_source_files_properties(guard/guard_symbols.cc PROPERTIES COMPILE_OPTIONS -includestddef.h)
 else()
   set(of_other_platform wasm/fiber_switch.cc wasm/stack_pool.cc)
 endif()
 seedbed_library(core HOT DEPENDS Boost::context fmt::fmt EXCEPT ${of_other_platform}
-  GROUPS /arena/ /guard/
+  GROUPS /arena/ /guard/ /crash/
   ALONE guard/guard_symbols.cc guard/guard_doors.cc guard/guard_locks.cc guard/guard_exits.cc
   guard/guard_old_glibc.cc)
 set_source_files_properties(guard/guard_symbols.cc PROPERTIES SKIP_PRECOMPILE_HEADERS ON)

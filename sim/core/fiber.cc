@@ -80,6 +80,11 @@ void Fiber::leave_for_ever() {
   __builtin_unreachable();
 }
 
+void Fiber::forget_running() {
+  running_ = nullptr;
+  NoSuspend::innermost_ = nullptr;
+}
+
 void Fiber::kill() {
   CHECK(running_ == nullptr);
   if (state_ == State::kNew) state_ = State::kFinished;

@@ -33,6 +33,8 @@ enum class RunEnd : uint8_t {
   kStepLimit,
   kMemoryLimit,
   kRefused,  // the code under test went round the world (sim/core/guard.h)
+  kCrashed,  // it raised a fatal signal (sim/core/crash/crash_trap.h)
+  kHung,     // it computed without end
 };
 std::string_view to_string(RunEnd end);
 

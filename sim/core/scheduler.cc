@@ -7,13 +7,16 @@
 //   4. Tasks, alive and idle, are no more than their limit.
 #include "sim/core/scheduler.h"
 
+#include <cxxabi.h>
 #include <fmt/format.h>
 
 #include <exception>
+#include <typeinfo>
 #include <utility>
 
 #include "sim/core/arena/arena_state.h"
 #include "sim/core/asides.h"
+#include "sim/core/call_stack.h"
 #include "sim/core/check.h"
 #include "sim/core/guard.h"
 #include "sim/core/may_wait.h"
@@ -54,6 +57,8 @@ std::string_view to_string(RunEnd end) {
     case RunEnd::kStepLimit: return "step limit";
     case RunEnd::kMemoryLimit: return "memory limit";
     case RunEnd::kRefused: return "refused call";
+    case RunEnd::kCrashed: return "crash";
+    case RunEnd::kHung: return "endless loop";
   }
   return "unknown";
 }
@@ -76,9 +81,9 @@ void Task::run_body() {
   } catch (const InvariantFailure& failure) {
     scheduler_.stop(RunEnd::kInvariant, failure.message());
   } catch (const std::exception& exception) {
-    scheduler_.stop(RunEnd::kException, fmt::format("{}: {}", name_, exception.what()));
+    scheduler_.stop_by_exception(fmt::format("{}: {}", name_, exception.what()));
   } catch (...) {
-    scheduler_.stop(RunEnd::kException, fmt::format("{}: {}", name_, kNoStdException));
+    scheduler_.stop_by_exception(fmt::format("{}: {}", name_, kNoStdException));
   }
 }
 
@@ -213,14 +218,34 @@ inline void Scheduler::run_action(Action& action) {
   } catch (const InvariantFailure& failure) {
     stop(RunEnd::kInvariant, failure.message());
   } catch (const std::exception& exception) {
-    stop(RunEnd::kException, exception.what());
+    stop_by_exception(exception.what());
   } catch (...) {
-    stop(RunEnd::kException, std::string(kNoStdException));
+    stop_by_exception(std::string(kNoStdException));
   }
 }
 
 void Scheduler::stop(RunEnd reason, std::string message) {
   if (end_ != RunEnd::kRunning) return;
+  end_ = reason;
+  end_message_ = std::move(message);
+}
+
+void Scheduler::note_failure(std::vector<const void*> frames) {
+  failure_ = {.node = running_ == nullptr ? handling_node_ : running_->group().node(),
+              .frames = std::move(frames)};
+}
+
+void Scheduler::stop_by_exception(std::string message) {
+  if (end_ != RunEnd::kRunning) return;
+  note_failure(stack_of_current_exception());
+  if (const std::type_info* type = abi::__cxa_current_exception_type())
+    failure_.exception = type->name();
+  stop(RunEnd::kException, std::move(message));
+}
+
+void Scheduler::abandon(RunEnd reason, std::string message, std::vector<const void*> frames) {
+  note_failure(std::move(frames));
+  running_ = nullptr;
   end_ = reason;
   end_message_ = std::move(message);
 }

@@ -20,6 +20,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "sim/core/choice.h"
 #include "sim/core/event_queue.h"
@@ -97,6 +98,10 @@ class TaskGroup {
 
   size_t size() const { return size_; }
 
+  // The node whose process these tasks are; kWorld for those of the simulator.
+  NodeId node() const { return node_; }
+  void set_node(NodeId node) { node_ = node; }
+
  private:
   friend class Scheduler;
   friend class Task;
@@ -107,6 +112,7 @@ class TaskGroup {
   uint64_t wakeups_ = 0;
   int64_t clock_rate_ppb_ = 0;
   uint32_t size_ = 0;
+  NodeId node_{};
   bool frozen_ = false;
   List<Task, &Task::member_> members_;
   List<Task, &Task::ready_> deferred_;
@@ -166,6 +172,18 @@ class Scheduler {
   // Why the run ended: the sentence of a broken INVARIANT, or which bound was hit.
   const std::string& end_message() const { return end_message_; }
 
+  // Internal. Where the code under test failed, if the run ended by a crash or an exception.
+  struct Failure {
+    NodeId node{};
+    std::vector<const void*> frames;  // instructions, the innermost first; empty if unknown
+    const char* exception = nullptr;  // its type, as std::type_info::name() gives it
+  };
+  const Failure& failure() const { return failure_; }
+  // Internal. Ends a run whose running code was left by a jump. This reason replaces any other.
+  void abandon(RunEnd reason, std::string message, std::vector<const void*> frames);
+  // Internal. The node whose code runs outside of its tasks; kWorld once that code has returned.
+  void set_handling_node(NodeId node) { handling_node_ = node; }
+
   // --- For tasks ---
 
   // The task that is running; null in actions and outside run().
@@ -221,6 +239,9 @@ class Scheduler {
   void retire(Task& task);
   bool count_step();
   bool within_bounds();
+  [[gnu::cold]] void note_failure(std::vector<const void*> frames);
+  // Call it while the exception is being handled.
+  [[gnu::cold]] void stop_by_exception(std::string message);
   [[gnu::cold]] void report_steps();
   [[gnu::cold]] void report_bound();
 
@@ -238,6 +259,8 @@ class Scheduler {
   std::string end_message_;
   Time before_pause_ = kNever;  // the last instant that run_until() executes
   Time horizon_ = kNever;       // the earlier of before_pause_ and the time limit
+  NodeId handling_node_{};
+  Failure failure_;
 };
 
 }  // namespace seedbed

@@ -30,7 +30,7 @@ bool is_surprising(const Scenario& scenario, const RunResult& result) {
 // Returns the ending if this is its first run.
 CrashEnding* count_ending(CrashSearch& hunt, const Scenario& calm, const RunResult& result) {
   CrashEnding& ending =
-      hunt.endings[{std::string(to_string(result.verdict)),
+      hunt.endings[{std::string(verdict_name(result)),
                     to_string(identity_of(result.reason_check, result.diagnosis))}];
   ending.is_unexpected = is_surprising(calm, result);
   hunt.counts.unexpected += ending.is_unexpected;

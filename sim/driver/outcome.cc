@@ -50,13 +50,17 @@ std::string failure_of_hunt(const CampaignResult& result) {
 
 bool can_be_recorded(const CampaignFinding& finding) {
   const std::optional<Ending> ending = ending_named(finding.verdict);
+  // A crash that has ended only its run names a check. One that took its worker along does not.
+  if (ending == Ending::kCrash || ending == Ending::kHang) return !finding.check.empty();
   return ending && *ending < Ending::kCrash &&
          classify(static_cast<Verdict>(*ending)) == SearchOutcome::kFinding;
 }
 
 bool is_worth_shrinking(const CampaignFinding& finding) {
   return can_be_recorded(finding) && finding.check != kCheckerRuns &&
-         finding.check != kRequiredProbe && finding.diagnosis.cause != Cause::kHang;
+         finding.check != kRequiredProbe &&
+         (finding.diagnosis.cause != Cause::kHang ||
+          ending_named(finding.verdict) == Ending::kHang);
 }
 
 std::string name_of_run(const CampaignFinding& finding) {

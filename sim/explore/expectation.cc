@@ -19,8 +19,8 @@ bool is_expected(const Scenario& scenario, Verdict verdict) {
 
 Judgement judge(const Scenario& scenario, const RunResult& result) {
   Judgement judgement;
-  judgement.expected_verdict =
-      is_expected(scenario, result.verdict) && result.diagnosis.cause != Cause::kHostExhausted;
+  judgement.expected_verdict = is_expected(scenario, result.verdict) && !has_crashed(result) &&
+                               result.diagnosis.cause != Cause::kHostExhausted;
   if (!judgement.expected_verdict) {
     judgement.inconclusive = result.verdict == Verdict::kInconclusive;
     return judgement;

@@ -66,9 +66,9 @@ RunResult record_run(Runner& runner, const Scenario& scenario, uint64_t seed,
   std::optional<trace::Manifest> manifest;
   if (provenance.has_manifest && subject_of(scenario).is_users_code)
     manifest = manifest_of_run(scenario, result);
-  recorder.finish(to_string(result.verdict), {.light = result.trace_hash,
-                                              .output = output != nullptr ? &digest : nullptr,
-                                              .manifest = manifest ? &*manifest : nullptr});
+  recorder.finish(verdict_name(result), {.light = result.trace_hash,
+                                         .output = output != nullptr ? &digest : nullptr,
+                                         .manifest = manifest ? &*manifest : nullptr});
   return result;
 }
 

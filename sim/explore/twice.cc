@@ -9,6 +9,7 @@
 #include "sim/explore/reproducer/replay/byte_comparison.h"
 #include "sim/explore/reproducer/replay/limit_endings.h"
 #include "sim/guest/run_state.h"
+#include "sim/run/native/left_state.h"
 #include "sim/trace/diff.h"
 
 namespace seedbed {
@@ -72,7 +73,11 @@ SecondRun compare_with_second_run(Runner& runner, const Scenario& scenario, cons
   }
   if (was_starved(again)) return {};
   if (exceeded_a_limit(before) && exceeded_a_limit(again)) return {};
-  return {difference_in_events(runner, scenario, before, again.trace_hash, calls()), {}};
+  std::string difference =
+      difference_in_events(runner, scenario, before, again.trace_hash, calls());
+  if (const std::string globals = changed_globals_text(again.probes); !globals.empty())
+    difference.insert(0, fmt::format("runs leave {} changed, and ", globals));
+  return {std::move(difference), {}};
 }
 
 std::string difference_when_run_again(Runner& runner, const Scenario& scenario,

@@ -16,8 +16,8 @@
 
 #include "sim/child/process_tree.h"
 #include "sim/child/temporary_root.h"
+#include "sim/core/crash/last_words.h"
 #include "sim/explore/child.h"
-#include "sim/explore/last_words.h"
 
 namespace seedbed {
 namespace {

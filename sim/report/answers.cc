@@ -56,6 +56,11 @@ std::vector<FailureAnswer> answers_of(const ReportInput& input) {
   // The message of a program's failure quotes its output in one line, and `actual` does not.
   if (said.diagnosis.cause != Cause::kCheck && !said.actual.empty())
     answers.front() = {result.reason_check, said.actual, said.diagnosis.output};
+  if (const Diagnosis& code = result.diagnosis; decided == nullptr && code != Diagnosis()) {
+    if (!code.exception.empty()) answers.push_back({"Its type", code.exception});
+    const std::string node = code.role.empty() ? "outside of the nodes" : "on " + code.role;
+    answers.push_back({"Where", code.output.empty() ? node : node + ", in", code.output});
+  }
   if (adds_words(said.actual, result.reason)) answers.push_back({"Was", said.actual});
   if (!said.expected.empty()) answers.push_back({"Should be", said.expected});
   if (const std::string promise = promise_of(input, result.reason_check); !promise.empty())

@@ -8,6 +8,7 @@
 #include "sim/report/logs/exchanges.h"
 #include "sim/run/plan/subject.h"
 #include "sim/world/log_line.pb.h"
+#include "sim/world/published_text.h"
 
 namespace seedbed {
 
@@ -177,6 +178,8 @@ std::string EventLog::caption(const TraceEvent& event) {
       if (const auto* line = dynamic_cast<const world::LogLine*>(event.payload)) {
         return line->text();
       }
+      if (const auto* variable = dynamic_cast<const world::Published*>(event.payload))
+        return published_text(*variable);
       return caption_of_probe_ ? caption_of_probe_(event) : "";
     case EventKind::kCrash:
     case EventKind::kFaultBegin:

@@ -8,6 +8,7 @@
 #include "sim/report/payload_fields.h"
 #include "sim/report/text.h"
 #include "sim/world/log_line.pb.h"
+#include "sim/world/published_text.h"
 
 namespace seedbed {
 namespace {
@@ -57,6 +58,8 @@ std::string EventWords::probe(const TraceEvent& event) const {
   if (const auto* line = dynamic_cast<const world::LogLine*>(event.payload)) {
     return fmt::format("{} logs: {}", who, line->text());
   }
+  if (const auto* variable = dynamic_cast<const world::Published*>(event.payload))
+    return fmt::format("{} publishes {}", who, published_text(*variable));
   const bool captions = protocol_ != nullptr && protocol_->caption;
   const std::string caption = captions ? protocol_->caption(event) : "";
   return fmt::format("{} says {}{}: {}", who, caption.empty() ? "" : caption + ", ",

@@ -215,8 +215,8 @@ std::string render_failure(const ReportInput& input, const ReportStyle& style) {
   const bool is_bad = verdict == Verdict::kViolation || verdict == Verdict::kLiveness;
   Page head;
   head.line(fmt::format(
-      "{}  {}", is_bad ? ink.bad(headline(verdict)) : ink.doubtful(headline(verdict)),
-      cut(plain(run_name(input.result)), report_width() - headline(verdict).size() - 2)));
+      "{}  {}", is_bad ? ink.bad(headline(input.result)) : ink.doubtful(headline(input.result)),
+      cut(plain(run_name(input.result)), report_width() - headline(input.result).size() - 2)));
   if (!is_bad) head.paragraph(2, meaning_of_verdict(input));
   head.blank();
   Page tail;

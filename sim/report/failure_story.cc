@@ -40,7 +40,8 @@ EventIndex noticed_at(const ReportInput& input, const CheckResult* decided) {
                : decided->event;
   }
   const RunEnd end = input.result.run_end;
-  const bool by_itself = end == RunEnd::kInvariant || end == RunEnd::kException;
+  const bool by_itself =
+      end == RunEnd::kInvariant || end == RunEnd::kException || has_crashed(input.result);
   if (!by_itself && end != RunEnd::kRefused) return kNoEvent;
   for (size_t i = input.events.size(); i-- > 0;) {
     const EventKind kind = input.events[i].kind;

@@ -6,6 +6,7 @@
 
 #include "sim/report/text.h"
 #include "sim/world/log_line.pb.h"
+#include "sim/world/published_text.h"
 
 namespace seedbed {
 namespace {
@@ -76,6 +77,8 @@ void NodeStates::hear(const TraceEvent& event, Node* node) {
   std::string said;
   if (const auto* line = dynamic_cast<const world::LogLine*>(event.payload)) {
     said = line->text();
+  } else if (const auto* variable = dynamic_cast<const world::Published*>(event.payload)) {
+    said = published_text(*variable);
   } else if (protocol_ != nullptr) {
     if (protocol_->leads) {
       const auto leads = protocol_->leads(event);

@@ -8,6 +8,7 @@
 #include "sim/core/join.h"
 #include "sim/fault/catalogue.h"
 #include "sim/run/gaps/gaps.h"
+#include "sim/run/native/left_state.h"
 #include "sim/run/qualification.h"
 #include "sim/run/roles/hidden_crashes.h"
 
@@ -88,6 +89,11 @@ std::string_view headline(Verdict verdict) {
   return "UNKNOWN";
 }
 
+std::string_view headline(const RunResult& result) {
+  if (!has_crashed(result)) return headline(result.verdict);
+  return result.run_end == RunEnd::kHung ? "HANG" : "CRASH";
+}
+
 const CheckResult* deciding_check(const RunResult& result) {
   for (const CheckResult& check : result.checks) {
     if (!result.reason_check.empty() && check.name == result.reason_check) return &check;
@@ -109,6 +115,12 @@ std::vector<std::string> qualifying_sentences(const ProtocolSpec& protocol, cons
   std::vector<std::string> sentences;
   for (const ProbeSpec& probe : protocol.probes) {
     if (const auto sentence = qualification(probe, probes)) sentences.push_back(*sentence);
+  }
+  if (const std::string globals = changed_globals_text(probes); !globals.empty()) {
+    sentences.push_back(
+        fmt::format("Runs leave {} changed for the next. That is harmless for a cache or a "
+                    "statistic, but a node's state belongs in its Process.",
+                    globals));
   }
   constexpr size_t kMaxShownCrashes = 20;
   const std::vector<HiddenCrash> crashes = hidden_crashes_in(probes);

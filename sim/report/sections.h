@@ -12,6 +12,8 @@ namespace seedbed {
 
 // "VIOLATION", "NO PROGRESS": how people call a verdict.
 std::string_view headline(Verdict verdict);
+// The same, but "CRASH" or "HANG" for a violation that is one.
+std::string_view headline(const RunResult& result);
 
 // The check behind the verdict; nullptr if none is.
 const CheckResult* deciding_check(const RunResult& result);

@@ -47,10 +47,12 @@ constexpr const char* kDefaults = R"(
     buggify_fires_percent: 25
   }
   limits {
-    progress_ms: 10000 settle_ms: 2000 min_settle_ms: 2000
+    progress_ms: 10000 min_progress_ms: 10000 follow_queues: true
+    settle_ms: 2000 min_settle_ms: 2000
     events: 20000000 memory_mib: 1024 setup_ms: 120000
     look_again_ms: 600000
   }
+  availability { base_latency_ms: 200 base_recovery_ms: 3000 }
   role { count: 1 }
   expect { verdict: "pass" }
   draw { percent: 100 variant { weight: 1 } }

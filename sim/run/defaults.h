@@ -29,6 +29,9 @@ inline const run::Dose& defaults_of(const run::Dose&) {
   return default_scenario().faults().dose(0);
 }
 inline const run::Limits& defaults_of(const run::Limits&) { return default_scenario().limits(); }
+inline const run::Availability& defaults_of(const run::Availability&) {
+  return default_scenario().availability();
+}
 inline const run::Expect& defaults_of(const run::Expect&) { return default_scenario().expect(); }
 inline const run::Draw& defaults_of(const run::Draw&) { return default_scenario().draw(0); }
 inline const run::Variant& defaults_of(const run::Variant&) {

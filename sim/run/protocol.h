@@ -53,6 +53,10 @@ struct Setup {
   const run::Scenario* scenario = nullptr;  // all that it says; null outside of runs
   // In a scenario with components, all of them. For a component, those that it uses.
   std::vector<std::shared_ptr<const Component>> components = {};
+  // After healing, the system may answer no client for this long. Zero if `liveness_bound` binds
+  // each client, however long the queue before it is.
+  Duration patience{};
+  Duration longer_periods{};  // internal: by how much the options exceed their default times
 
   // The options as their own type.
   template <class T>
@@ -274,20 +278,23 @@ struct ProtocolSpec {
   std::vector<ServiceSpec> services_of_roles;
   // With `runs_commands`: the programs have their own sockets and files, and snapshots.
   bool runs_real_servers = false;
-  // After the faults, a run goes on for as long as its outstanding work shrinks, unless the
-  // scenario states a deadline. Otherwise the default deadlines end it.
+  // After the faults, a run goes on for as long as its outstanding work shrinks, also if the
+  // scenario binds each client's first answer with limits.progress_ms.
   bool ends_by_progress = false;
   // Names a timeout that the design needs to be longer than the scenario's network or disks allow.
   // Such a scenario runs, but missing progress is then a broken assumption. May be empty.
   std::function<std::optional<Objection>(const Setup& setup)> unmet_timing = {};
   // Its bound on the difference between clocks follows from the deadlines of the run. If clocks
-  // drift, progress therefore extends no deadline.
+  // drift, they therefore stop drifting when a run outlasts its default deadline.
   bool clock_bound_needs_deadlines = false;
   std::vector<ContinuationSpec> continuations = {};
   // The servers to which Client::ask_first() can direct that operation. If it is empty or returns
   // none, a user of `play` cannot send the operation.
   std::function<std::vector<NodeId>(const Setup& setup, const Operation& operation)> entry_servers =
       {};
+  // Its code changes no global or static variable, so Seedbed need not look for that after each
+  // run. all_protocols() sets it.
+  bool has_no_globals = false;
 };
 
 // Its default options; an empty message if it has none.

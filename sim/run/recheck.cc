@@ -10,6 +10,7 @@
 #include "sim/core/event_stream.h"
 #include "sim/run/gaps/gaps.h"
 #include "sim/run/plan/clients_only.h"
+#include "sim/run/progress/patience.h"
 #include "sim/run/progress/timing.h"
 #include "sim/run/progress/work_progress.h"
 #include "sim/run/roles/host_trouble.h"
@@ -90,6 +91,7 @@ RecordedRun recorded_run(const TraceReader& reader, std::span<const ProtocolSpec
     recorded.scenario.options->Clear();
     (void)recorded.scenario.data.options().UnpackTo(recorded.scenario.options.get());
   }
+  keep_rule_of_progress(recorded.scenario);
   for (const std::string& mutant : header.mutants()) set_mutant(recorded.scenario, mutant);
   for (const trace::Note& note : header.notes()) {
     if (note.name() == kClientsOnlyNote) keep_client_checks(recorded.scenario);

@@ -11,7 +11,8 @@
 #include "sim/core/hash.h"
 #include "sim/history/history.pb.h"
 #include "sim/run/attempts.h"
-#include "sim/run/defaults.h"
+#include "sim/run/native/left_state.h"
+#include "sim/run/native/run_memory.h"
 #include "sim/run/plan/subject.h"
 #include "sim/run/simulation.h"
 #include "sim/world/connection.pb.h"
@@ -64,7 +65,7 @@ void build_message_tables(const google::protobuf::Message& any_of_the_file) {
 Runner::Runner() = default;
 Runner::~Runner() = default;
 
-std::string Runner::rehearse(const Scenario& resolved, uint64_t seed) {
+std::optional<RunResult> Runner::rehearse(const Scenario& resolved, uint64_t seed) {
   if (!has_arena(resolved)) return {};
   if (!resolved.data.drawn().empty() || !resolved.data.component().empty()) {
     static std::once_flag built;
@@ -78,59 +79,72 @@ std::string Runner::rehearse(const Scenario& resolved, uint64_t seed) {
   build_message_tables(connection::Segment());
   build_message_tables(world::StateReport());
   build_message_tables(world::MigrationReport());
-  Simulation simulation(resolved, seed, stacks_, {}, nullptr, false);
-  simulation.execute();
-  RunResult result;
-  simulation.report(result);
-  return result.run_end == RunEnd::kRefused ? result.end_message : std::string();
+  return run_on_heap(resolved, seed, {});
 }
 
 RunResult Runner::run(const Scenario& scenario, uint64_t seed, const RunOptions& options) {
   const Scenario resolved = resolve(scenario, seed);
-  const std::string refused = rehearse(resolved, seed);
+  std::optional<RunResult> rehearsal = rehearse(resolved, seed);
   if (options.salt != 0) stacks_.repaint(scramble(options.salt));
   RunResult result = run_inside(resolved, seed, options);
-  if (!refused.empty()) {
+  if (rehearsal && rehearsal->run_end == RunEnd::kRefused) {
     result.run_end = RunEnd::kRefused;
-    result.end_message = refused;
+    result.end_message = rehearsal->end_message;
     decide(result, minimum_ok(resolved));
   }
+  if (!may_change_globals(resolved)) return result;
+  // The guard refuses a call in a static's initialiser only once, and that is no left state.
+  if (result.run_end != RunEnd::kRefused) {
+    if (options.script != nullptr || options.enough || !options.more_faults.faults.empty())
+      rehearsal.reset();
+    RunOptions unwatched = options;
+    unwatched.watchers.clear();
+    withdraw_if_globals_matter(result, rehearsal,
+                               [&] { return run_inside(resolved, seed, unwatched); });
+  }
+  note_changed_globals(result);
   return result;
 }
 
 RunResult Runner::run_inside(const Scenario& resolved, uint64_t seed, const RunOptions& options) {
+  if (!has_arena(resolved)) return run_on_heap(resolved, seed, options);
+  const GlobalsWatch watch(resolved);
   RunResult result;
   script_.Clear();
-  if (!has_arena(resolved)) {
-    for (Attempts attempts(options.watchers); attempts.next();) {
-      Simulation simulation(resolved, seed, stacks_, attempts.watchers(), options.script,
-                            options.log_choices, options.more_faults);
-      attempts.attach(simulation);
-      if (options.enough) simulation.end_with(options.enough->check, options.enough->time);
-      simulation.execute();
-      result = {};
-      simulation.report(result);
-      if (options.log_choices) script_ = simulation.script();
-    }
-    return result;
-  }
-  const int64_t limit_mib = VALUE_OR_DEFAULT(resolved.data.limits(), memory_mib);
-  RunArena::reset({.limit = static_cast<size_t>(limit_mib) << 20,
-                   .salt = options.salt,
-                   .alternate = options.alternate});
+  ArenaOptions memory = arena_options_of(resolved);
+  memory.salt = options.salt;
+  memory.alternate = options.alternate;
+  RunArena::reset(memory);
+  Simulation* simulation = nullptr;
   {
-    RunArena::Inside inside;
-    // Never deleted: the arena drops it, and the pool takes back the stacks of its fibers.
-    auto* simulation = new Simulation(resolved, seed, stacks_, options.watchers, options.script,
-                                      options.log_choices, options.more_faults);
+    const RunArena::Inside inside;
+    simulation = new Simulation(resolved, seed, stacks_, options.watchers, options.script,
+                                options.log_choices, options.more_faults);
     if (options.enough) simulation->end_with(options.enough->check, options.enough->time);
     simulation->execute();
-    RunArena::Outside outside;
+  }
+  simulation->report(result);
+  if (options.log_choices) script_ = simulation->script();
+  end_run_in_arena(simulation, resolved, stacks_, result);
+  return result;
+}
+
+RunResult Runner::run_on_heap(const Scenario& resolved, uint64_t seed, const RunOptions& options) {
+  const GlobalsWatch watch(resolved);
+  RunResult result;
+  script_.Clear();
+  for (Attempts attempts(options.watchers); attempts.next();) {
+    auto simulation =
+        std::make_unique<Simulation>(resolved, seed, stacks_, attempts.watchers(), options.script,
+                                     options.log_choices, options.more_faults);
+    attempts.attach(*simulation);
+    if (options.enough) simulation->end_with(options.enough->check, options.enough->time);
+    simulation->execute();
+    result = {};
     simulation->report(result);
     if (options.log_choices) script_ = simulation->script();
+    end_run_on_heap(std::move(simulation), resolved, stacks_, result);
   }
-  stacks_.release_all();
-  RunArena::reset();
   return result;
 }
 

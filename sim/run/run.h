@@ -8,6 +8,9 @@
 // once for each process, such as reading an environment variable into a static, it does there: if
 // the guard (sim/core/guard.h) refuses it, the first run ends as if it had been refused. A run is a
 // function of (scenario, seed, revision): the millionth gives what the first gave.
+//
+// A crash of the code under test ends only its run. Statics and globals are safe to use, and no run
+// fails because of what an earlier one has left in them (docs/reference/ordinary_cpp.md).
 #pragma once
 
 #include <functional>
@@ -66,9 +69,10 @@ class Runner {
  private:
   friend class Brancher;
 
-  // What the guard refused in it; empty if nothing, or if there was no rehearsal.
-  std::string rehearse(const Scenario& resolved, uint64_t seed);
+  // Nothing if there was no need for one.
+  std::optional<RunResult> rehearse(const Scenario& resolved, uint64_t seed);
   RunResult run_inside(const Scenario& resolved, uint64_t seed, const RunOptions& options);
+  RunResult run_on_heap(const Scenario& resolved, uint64_t seed, const RunOptions& options);
 
   StackPool stacks_;
   std::set<std::string> rehearsed_;  // scenario, mutant and workload

@@ -15,6 +15,7 @@
 #include "sim/run/options.h"
 #include "sim/run/plan/dose_rules.h"
 #include "sim/run/plan/subject.h"
+#include "sim/run/progress/patience.h"
 #include "sim/run/rates.h"
 #include "sim/run/roles/program_roles.h"
 #include "sim/run/roles/start_date.h"
@@ -244,7 +245,11 @@ void validate_availability(const Scenario& scenario, const Validator& check) {
   }
   const run::Availability& promise = scenario.data.availability();
   check.within("availability.recovery_ms", promise.recovery_ms(), 0, kDay);
-  check.within("availability.latency_ms", promise.latency_ms(), 1, kDay);
+  if (promise.has_latency_ms())
+    check.within("availability.latency_ms", promise.latency_ms(), 1, kDay);
+  if (promise.has_base_latency_ms())
+    check.within("availability.base_latency_ms", promise.base_latency_ms(), 1, kDay);
+  check.within("availability.base_recovery_ms", promise.base_recovery_ms(), 0, kDay);
   check.within("availability.degraded_latency_ms", promise.degraded_latency_ms(), 0, kDay);
   check.within("availability.concurrent_latency_ms", promise.concurrent_latency_ms(), 0, kDay);
   check.within("availability.planned_pause_ms", promise.planned_pause_ms(), 0, kDay);
@@ -311,6 +316,7 @@ void validate_fields(const Scenario& scenario, const PlaceOfField& place_of) {
   validate_rates(data, check);
   validate_version(data.start_version(), *scenario.protocol, check);
   check.within("limits.progress_ms", data.limits().progress_ms(), 0, kDay);
+  check.within("limits.min_progress_ms", data.limits().min_progress_ms(), 0, kDay);
   check.within("limits.finish_ms", data.limits().finish_ms(), 0, kDay);
   if (data.limits().has_setup_ms())
     check.within("limits.setup_ms", data.limits().setup_ms(), 1, kDay);
@@ -426,6 +432,7 @@ Scenario resolve(const Scenario& scenario, uint64_t seed) {
     sync_mean.set_min(value);
     sync_mean.set_max(value);
   }
+  record_rule_of_progress(resolved);
   return resolved;
 }
 

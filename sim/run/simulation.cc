@@ -6,6 +6,7 @@
 #include <set>
 #include <utility>
 
+#include "sim/core/crash/crash_trap.h"
 #include "sim/fault/program_faults.h"
 #include "sim/run/availability/responsive_check.h"
 #include "sim/run/branch/command_start.h"
@@ -17,6 +18,7 @@
 #include "sim/run/gaps/fault_commands.h"
 #include "sim/run/gaps/gaps.h"
 #include "sim/run/gaps/test_evidence.h"
+#include "sim/run/native/failed_code.h"
 #include "sim/run/plan/fault_bounds.h"
 #include "sim/run/plan/fault_mix.h"
 #include "sim/run/plan/final_reads.h"
@@ -26,6 +28,8 @@
 #include "sim/run/plan/requests.h"
 #include "sim/run/plan/settling.h"
 #include "sim/run/plan/subject.h"
+#include "sim/run/progress/lost_servers.h"
+#include "sim/run/progress/patience.h"
 #include "sim/run/progress/timing.h"
 #include "sim/run/progress/work_progress.h"
 #include "sim/run/rates.h"
@@ -168,6 +172,12 @@ WorkProgress* progress_of(const Scenario& scenario, const Setup& setup) {
   return setup.views->get<WorkProgress>(&scenario, &setup).get();
 }
 
+// Null if the scenario follows no queues.
+LostServers* lost_servers_of(const Setup& setup) {
+  if (setup.patience == Duration::zero()) return nullptr;
+  return setup.views->get<LostServers>(setup.liveness_bound / 2).get();
+}
+
 bool lists(const google::protobuf::RepeatedPtrField<std::string>& names, std::string_view name) {
   return std::find(names.begin(), names.end(), name) != names.end();
 }
@@ -193,6 +203,8 @@ Setup make_setup(const Scenario& scenario, const run::Script* script) {
   setup.workload = scenario.data.workload().kind();
   setup.start_version = scenario.data.start_version();
   setup.liveness_bound = progress_bound(scenario.data);
+  setup.longer_periods = longer_periods_of(scenario);
+  setup.patience = patience_of(scenario, setup);
   setup.components = make_components(scenario, setup, script);
   return setup;
 }
@@ -350,6 +362,14 @@ void Simulation::add_clients() {
       for (const run::Request* line : requests_of(*script_, role.name))
         plan.requests.push_back(planned_request(*line, scenario_, seed_));
     }
+    if (const LostServers* lost = lost_servers_of(setup_)) {
+      plan.asks_in_vain = [this, lost, id = role.id] {
+        return lost->has_kept_waiting(id, scheduler_.now());
+      };
+      plan.end_of_patience = [this] {
+        return NodeTime(progress_of(scenario_, setup_)->end_of_patience() - kStart);
+      };
+    }
     if (scenario_.data.availability().samples() > 0) {
       const auto samples = setup_.views->get<LatencySamples>(&scheduler_);
       plan.await_sample = [samples, id = role.id] { samples->await_turn(id); };
@@ -389,6 +409,7 @@ void Simulation::add_checkers(const std::vector<EventSink*>& watchers) {
     progress->control(scheduler_);
     for (EventSink* sink : progress->sinks()) stream.watch(*sink);
   }
+  if (LostServers* lost = lost_servers_of(setup_)) stream.watch(*lost);
   if (scenario_.protocol->make_coverage) {
     coverage_ = scenario_.protocol->make_coverage(
         setup_, [this](std::string_view probe) { tallies_->reached(probe); });
@@ -487,12 +508,24 @@ bool Simulation::run_until(Time time) {
   if (time != kNever && counts_from_setup(scenario_.data)) {
     // No step passes the origin, which is a multiple of it.
     for (Time pause = kStart; is_running() && !setup_phase_->is_over();)
-      scheduler_.run_until(pause += kOriginStep);
+      run_scheduler(pause += kOriginStep);
     time += setup_phase_->origin();
     if (!is_running()) return false;
   }
-  scheduler_.run_until(time);
+  run_scheduler(time);
   return is_running();
+}
+
+// A crash of the supervisor is Seedbed's own, and would leave its processes behind.
+void Simulation::run_scheduler(Time pause) {
+  const auto run = [this, pause] { scheduler_.run_until(pause); };
+  if (subject_of(scenario_).has_processes) return run();
+  std::optional<Crash> crash = trap_crash(run);
+  if (crash) scheduler_.abandon(crash->end, std::move(crash->sentence), std::move(crash->frames));
+}
+
+bool Simulation::has_crashed() const {
+  return scheduler_.end() == RunEnd::kCrashed || scheduler_.end() == RunEnd::kHung;
 }
 
 void Simulation::follow(const run::Branch& branch) {
@@ -550,6 +583,9 @@ void Simulation::direct() {
     scheduler_.extend_time_limit(kStart + origin_of(setup_phase_) + longest_run(scenario_.data) +
                                  hold->patience);
   // The faults ended first, in this very instant: their end was scheduled before.
+  if (LostServers* lost = lost_servers_of(setup_)) scheduler_.stream().watch(lost->requests());
+  if (extends_clients_deadline(scenario_) && clocks_need_deadlines(scenario_))
+    stop_drift_at(end_of_faults + finish_bound(scenario_.data));
   while (!clients_are_done(/*but_outside=*/true)) clients_changed_.wait();
   // The others have as much time as progress may take, and are not missed after that.
   const Time patience = end_of_faults + progress_bound(scenario_.data);
@@ -557,8 +593,7 @@ void Simulation::direct() {
     clients_changed_.wait_for(patience - scheduler_.now());
   }
   if (scenario_.data.availability().samples() > 0 && injector_->clients_outside().empty()) {
-    setup_.views->get<LatencySamples>(&scheduler_)
-        ->take(scenario_.data, setup_.clients, end_of_faults);
+    setup_.views->get<LatencySamples>(&scheduler_)->take(setup_, end_of_faults);
   }
   // The time limit is for the clients. Once they are done, the servers get the settling time.
   scheduler_.extend_time_limit(scheduler_.now() + settle_time(scenario_.data) + 1s);
@@ -582,6 +617,21 @@ void Simulation::direct() {
     await_late_state(*hold, end_of_faults + hold->patience + settle_time(scenario_.data));
   if (hold != nullptr && hold->is_held) return;
   scheduler_.stop(RunEnd::kCompleted);
+}
+
+// Blocks until the clients are done, or until `deadline`. If they need longer, the servers' clocks
+// keep the difference that they have then, as a time service would see to.
+void Simulation::stop_drift_at(Time deadline) {
+  while (!clients_are_done(/*but_outside=*/true)) {
+    if (scheduler_.now() >= deadline) {
+      for (const NodeId server : setup_.servers) {
+        Node& node = world_.node(server);
+        node.add_drift(-node.clock().drift_ppb());
+      }
+      return;
+    }
+    clients_changed_.wait_for(deadline - scheduler_.now());
+  }
 }
 
 void Simulation::await_late_state(const RunHold& hold, Time deadline) {
@@ -704,6 +754,11 @@ void Simulation::report(RunResult& result) const {
     decide_by_checks(result);
   } else {
     decide(result, operations_needed());
+  }
+  if (scope_ == nullptr && (has_crashed() || result.reason_check == "exception")) {
+    const Scheduler::Failure& failure = scheduler_.failure();
+    result.diagnosis = diagnosis_of_failure(
+        result.run_end, failure, failure.node == kWorld ? "" : names[number(failure.node)]);
   }
   if (const auto* progress = progress_of(scenario_, setup_)) progress->name_the_bound(result);
   excuse_by_timing(result, scenario_, setup_);

@@ -69,6 +69,9 @@ class Simulation {
   const Choices& choices() const { return choices_; }  // internal
   uint64_t events() const { return scheduler_.stream().count(); }
 
+  // Internal. True if the code under test has crashed. The simulation must not be destroyed then.
+  bool has_crashed() const;
+
   // What was seen; complete after execute(). All of it is copied.
   void report(RunResult& result) const;
   // The script that makes this run again: the faults that fired. Choices were logged. Call it
@@ -86,8 +89,10 @@ class Simulation {
   void add_services();
   void add_checkers(const std::vector<EventSink*>& watchers);
   void add_faults(const FaultPlan& more);
+  void run_scheduler(Time pause);
   void arm_after_setup();
   void direct();
+  void stop_drift_at(Time deadline);
   void await_late_state(const RunHold& hold, Time deadline);
   Tally count_faults() const;
   bool clients_are_done(bool but_outside) const;

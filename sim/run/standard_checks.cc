@@ -42,7 +42,8 @@ std::unique_ptr<Checker> make_linearizable(const std::string& name, const Setup&
 }
 
 std::unique_ptr<Checker> make_progress_check(const std::string& name, const Setup& setup) {
-  return std::make_unique<ProgressChecker>(name, setup.clients, setup.liveness_bound);
+  return std::make_unique<ProgressChecker>(name, setup.clients, setup.liveness_bound,
+                                           setup.patience);
 }
 
 constexpr auto kStandardChecks = std::to_array<StandardCheck>({

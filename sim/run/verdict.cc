@@ -76,6 +76,14 @@ bool conclude(RunResult& result, CheckStatus status, Verdict verdict) {
 }
 
 void choose_verdict(RunResult& result) {
+  // No fault excuses a crash, and the checks have seen only a part of its step.
+  if (result.run_end == RunEnd::kCrashed || result.run_end == RunEnd::kHung) {
+    result.verdict = Verdict::kViolation;
+    result.reason = result.end_message;
+    result.reason_check = verdict_name(result);
+    result.checks.clear();
+    return;
+  }
   // A check tells more than an assertion, and was first if both broke.
   if (conclude(result, CheckStatus::kViolation, Verdict::kViolation)) return;
   // Whatever the world was like: the code did not stay in it.
@@ -172,6 +180,16 @@ std::string_view to_string(Verdict verdict) {
     case Verdict::kInconclusive: return "inconclusive";
   }
   return "unknown";
+}
+
+bool has_crashed(const RunResult& result) {
+  return result.verdict == Verdict::kViolation &&
+         (result.run_end == RunEnd::kCrashed || result.run_end == RunEnd::kHung);
+}
+
+std::string_view verdict_name(const RunResult& result) {
+  if (!has_crashed(result)) return to_string(result.verdict);
+  return result.run_end == RunEnd::kHung ? "hang" : "crash";
 }
 
 void add_results(RunResult& result, const Checker& checker) {

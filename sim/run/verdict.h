@@ -30,6 +30,13 @@ inline constexpr int kVerdicts = 6;
 // "pass", "violation", "expected-weakness", "assumption-broken", "liveness", "inconclusive".
 std::string_view to_string(Verdict verdict);
 
+struct RunResult;
+// The name of its verdict, but "crash" or "hang" for a violation that is one.
+std::string_view verdict_name(const RunResult& result);
+
+// True if its verdict is one of those two.
+bool has_crashed(const RunResult& result);
+
 struct OperationCounts {
   uint64_t ok = 0;
   uint64_t fail = 0;

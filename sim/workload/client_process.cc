@@ -83,22 +83,28 @@ void ClientProcess::follow_plan() {
 // Only a client that asks for the whole time can show that the system makes no progress. These
 // operations are no part of the plan, so a shrunk run has them too.
 void ClientProcess::ask_until_answered() {
-  const NodeTime deadline = plan_.faults_end + plan_.patience;
-  if (env_.now() >= deadline) return;
+  if (env_.now() >= end_of_patience()) return;
   // The run does not wait for an operation that is still open at the deadline.
-  env_.spawn("patience", [this, deadline] {
-    env_.sleep(deadline - env_.now());
+  env_.spawn("patience", [this] {
+    do {
+      env_.sleep(end_of_patience() - env_.now());
+    } while (!progress_.done && env_.now() < end_of_patience());
     finish();
   });
   // The client backs off, so that it does not sustain an overload by itself. Towards the deadline
   // the pauses shrink again, so that it does not miss a system that recovers just in time.
   Duration backoff = kShortestPause;
-  while (!progress_.answered_after_faults && env_.now() < deadline) {
-    const Duration left = deadline - env_.now();
+  while (!progress_.answered_after_faults && env_.now() < end_of_patience()) {
+    const Duration left = end_of_patience() - env_.now();
     env_.sleep(std::min({backoff, std::max(left / 2, kShortestPause), left}));
     perform(++progress_.last);
     backoff = std::min(2 * backoff, plan_.patience);
   }
+}
+
+NodeTime ClientProcess::end_of_patience() {
+  const NodeTime least = plan_.faults_end + plan_.patience;
+  return env_.now() < least || !plan_.end_of_patience ? least : plan_.end_of_patience();
 }
 
 void ClientProcess::finish() {
@@ -175,7 +181,7 @@ Response ClientProcess::attempt_until_known(const Operation& operation, uint64_t
       unknown = response;
       if (!client_->retries_are_safe() && !plan_.new_identities) return response;
     }
-    if (attempt >= attempts) {
+    if (attempt >= attempts || (plan_.asks_in_vain && plan_.asks_in_vain())) {
       // What was refused here may be on its way in the other request.
       if (!unknown && duplicated_ == number) unknown = Response::info("asked twice");
       if (!unknown) return response;

@@ -71,6 +71,10 @@ struct ClientPlan {
   // In order of time. Each takes the next number, and adds one to `operations`.
   std::vector<PlannedRequest> requests = {};
   bool waits = false;  // while there are faults, it performs only `requests`
+  // Internal; may be empty. When its patience ends, if other clients' answers may extend that.
+  std::function<NodeTime()> end_of_patience = {};
+  // Internal; may be empty. True if it has long asked only servers that are lost for good.
+  std::function<bool()> asks_in_vain = {};
 };
 
 class ClientProcess final : public Process {
@@ -86,6 +90,7 @@ class ClientProcess final : public Process {
  private:
   void follow_plan();
   void ask_until_answered();
+  NodeTime end_of_patience();
   void finish();
   void perform_if_kept(uint64_t number);
   void perform_request();

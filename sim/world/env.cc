@@ -5,6 +5,7 @@
 
 #include "sim/core/asides.h"
 #include "sim/world/log_line.pb.h"
+#include "sim/world/state_report.pb.h"
 
 namespace seedbed {
 
@@ -12,6 +13,15 @@ void Env::log(std::string_view text) {
   world::LogLine line;
   line.set_text(std::string(text));
   probe(line);
+}
+
+void Env::publish(std::string_view name, const PublishedValue& value) {
+  world::Published variable;
+  variable.set_name(std::string(name));
+  variable.mutable_number()->Add(value.numbers.begin(), value.numbers.end());
+  for (const std::string& text : value.texts) variable.add_text(text);
+  variable.set_form(static_cast<uint32_t>(value.form));
+  probe(variable);
 }
 
 void Env::near_miss(ProbeName name, uint64_t distance) {

@@ -33,6 +33,7 @@
 #include "sim/core/wait.h"
 #include "sim/world/disk.h"
 #include "sim/world/message.h"
+#include "sim/world/published_value.h"
 #include "sim/world/state_fields.h"
 #include "sim/world/wall_time.h"
 
@@ -179,6 +180,9 @@ class Env {
 
   // A fact about the state, such as "became leader of term 3".
   virtual void probe(const google::protobuf::Message& fact) = 0;
+  // The present value of one of this node's variables, for invariants over all nodes
+  // (sim/run/invariant.h). It holds until the name is published again, or until the node crashes.
+  void publish(std::string_view name, const PublishedValue& value);
   // A line in its author's own words, for whoever reads a report, or the trace (seedbed show).
   void log(std::string_view text);
   // A rare path was taken.

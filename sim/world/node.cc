@@ -144,8 +144,10 @@ void Node::emit(EventKind kind, std::string_view why) {
 
 void Node::operate(std::string_view order, NodeId about) {
   if (process_ == nullptr || paused_ || doomed_) return;
+  scheduler_.set_handling_node(id_);
   process_->operate(order, about);
   env_->operate_components(order, about);
+  scheduler_.set_handling_node(kWorld);
 }
 
 void Node::install(size_t version) {
@@ -186,7 +188,9 @@ void Node::end_process(std::string_view why) {
   env_->seal();
   emit(EventKind::kCrash, why);
   env_->kill_tasks();
+  scheduler_.set_handling_node(id_);
   process_.reset();
+  scheduler_.set_handling_node(kWorld);
   env_.reset();
   paused_ = doomed_ = false;
   waiting_.clear();

@@ -75,6 +75,7 @@ SimEnv::SimEnv(Node& node, Scheduler& scheduler, Network& network, SimEnv* root,
       read_at_(scheduler.now()),
       reading_(node.clock().now(read_at_)),
       last_call_(uint64_t{number(node.incarnation())} << 32) {
+  tasks_.set_node(node.id());
   tasks_.set_clock_rate(node.clock().drift_ppb());
   if (Asides* listener = Asides::listener()) listener->on_tasks(node.id(), tasks_);
 }
@@ -444,7 +445,9 @@ inline void SimEnv::execute(PacketPtr&& packet) {
     for (const Listener& listener : listeners_) {
       if (listener.type != &type) continue;
       NoSuspend guard("a message handler");
+      scheduler_.set_handling_node(node_.id());
       listener.handler(packet->from, packet->message);
+      scheduler_.set_handling_node(kWorld);
       return;
     }
   }

@@ -12,12 +12,12 @@ std::vector<Layer> layers_of_sim() {
       {"sim/core/",
        {},
        {"boost/context/", "fmt/", "sanitizer/", "sys/", "cxxabi.h", "dlfcn.h", "elf.h", "pthread.h",
-        "unistd.h", "unwind.h"}},
+        "signal.h", "unistd.h", "unwind.h"}},
       // The one door to processes of the operating system.
       {"sim/child/",
        {"sim/core/"},
        {"fmt/", "sys/", "dirent.h", "dlfcn.h", "fcntl.h", "poll.h", "spawn.h", "unistd.h"}},
-      // The one door to Zydis and elfutils.
+      // Reads programs with Zydis and elfutils.
       {"sim/guest/code/",
        {"sim/core/", "sim/child/runtimes.h", "sim/guest/trace/"},
        {"Zydis/", "boost/context/", "elfutils/", "fmt/", "sys/", "cxxabi.h", "dwarf.h", "fcntl.h",
@@ -42,6 +42,10 @@ std::vector<Layer> layers_of_sim() {
       {"sim/check/", {"sim/core/", "sim/trace/", "sim/history/"}, {"fmt/", "google/protobuf/"}},
       // What clients ask for and how they speak: all that a protocol's client may know of a run.
       {"sim/workload/", {"sim/core/", "sim/world/", "sim/history/"}, {"fmt/", "google/protobuf/"}},
+      // Reads the symbols of this process, and repeats a run in a child of it.
+      {"sim/run/native/",
+       {"sim/core/", "sim/check/", "sim/run/"},
+       {"elfutils/", "fmt/", "sys/", "cxxabi.h", "dwarf.h", "fcntl.h", "link.h", "unistd.h"}},
       // Protocols arrive as a ProtocolSpec, never as a header.
       {"sim/run/",
        {"sim/core/", "sim/world/", "sim/trace/", "sim/fault/", "sim/history/", "sim/check/",
@@ -130,6 +134,8 @@ std::vector<Layer> layers_above_sim() {
        {"sim/child/", "sim/guest/", "sim/check/", "sim/fault/catalogue.h", "sim/history/",
         "sim/programs/", "sim/run/", "sim/workload/"},
        {"fmt/", "google/protobuf/", "nlohmann/", "re2/"}},
+      // The template of a protocol.
+      {"nodes/cpp/protocol/", {"sim/", "tools/cli/cli.h"}, {"gtest/"}},
       // What users copy into programs of their own.
       {"nodes/", {"protocols/maelstrom/endpoint.h"}, {"nlohmann/", "unistd.h"}},
       // The protocols' one door to libsodium.

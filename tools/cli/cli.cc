@@ -1,6 +1,8 @@
 #include "tools/cli/cli.h"
 
 #include <fmt/format.h>
+#include <sys/wait.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <cstdio>
@@ -15,11 +17,11 @@
 #include "sim/child/secrets/secrets.h"
 #include "sim/child/temporary_root.h"
 #include "sim/core/check.h"
+#include "sim/core/crash/last_words.h"
 #include "sim/core/host/out_of_memory.h"
 #include "sim/core/host/shortage.h"
 #include "sim/core/join.h"
 #include "sim/driver/files/output_file.h"
-#include "sim/explore/last_words.h"
 #include "sim/history/printable.h"
 #include "sim/report/text.h"
 #include "sim/run/suggest.h"
@@ -371,6 +373,27 @@ void add_details_flag(CLI::App& verb, bool& details) {
 
 std::string if_runs_programs(const Context& context, const std::string& text) {
   return is_seedbed_with("servers", context) ? text : "";
+}
+
+int run_command(const std::vector<std::string>& arguments, std::span<const ProtocolSpec> protocols,
+                const Program& program) {
+  std::fflush(nullptr);
+  const pid_t child = fork();
+  if (child == 0) {
+    std::vector<std::string> words{program.command.empty() ? program.name : program.command};
+    words.insert(words.end(), arguments.begin(), arguments.end());
+    std::vector<char*> argv;
+    for (std::string& word : words) argv.push_back(word.data());
+    argv.push_back(nullptr);
+    const int code =
+        run_command_line(static_cast<int>(words.size()), argv.data(), protocols, program);
+    std::fflush(nullptr);
+    _exit(code);
+  }
+  int status = 0;
+  while (child > 0 && waitpid(child, &status, 0) < 0 && errno == EINTR) {
+  }
+  return child > 0 && WIFEXITED(status) ? WEXITSTATUS(status) : kExitInternal;
 }
 
 int run_command_line(int argc, char** argv, std::span<const ProtocolSpec> protocols,

@@ -52,6 +52,11 @@ struct Program {
 int run_command_line(int argc, char** argv, std::span<const ProtocolSpec> protocols,
                      const Program& program = {});
 
+// Runs one command in a child process, as a test would: `run_command({"hunt", "lease.textproto"},
+// protocols)`. Blocks, and returns its exit code. The report goes to stdout.
+int run_command(const std::vector<std::string>& arguments, std::span<const ProtocolSpec> protocols,
+                const Program& program = {});
+
 // The revision of Seedbed itself: "3f9c2a71b0de", "3f9c2a71b0de-dirty" or "unknown".
 std::string library_revision();
 // The version of Seedbed itself: "0.1.0".

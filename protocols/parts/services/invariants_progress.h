@@ -13,8 +13,9 @@ namespace seedbed::services {
 class ServedAgain final : public Checker {
  public:
   // `complete`: true if the run has all required services.
-  ServedAgain(bool complete, std::vector<NodeId> clients, Duration bound)
-      : Checker("Progress"), complete_(complete), inner_("Progress", std::move(clients), bound) {}
+  ServedAgain(bool complete, const std::vector<NodeId>& clients, Duration bound,
+              Duration patience = {})
+      : Checker("Progress"), complete_(complete), inner_("Progress", clients, bound, patience) {}
   EventKinds interests() const override { return inner_.interests(); }
   void on_event(const TraceEvent& event) override { inner_.on_event(event); }
   void finish() override {

@@ -143,8 +143,8 @@ ClockBounds clocks_of(const Setup& setup) {
 
 CheckSpec check_of_progress(const DisksOf& disks_of) {
   return standard_check("Progress", [=](const Setup& setup, const MakeChecker&) {
-    return std::make_unique<services::ServedAgain>(disks_of(setup)->places().complete,
-                                                   setup.clients, setup.liveness_bound);
+    return std::make_unique<services::ServedAgain>(
+        disks_of(setup)->places().complete, setup.clients, setup.liveness_bound, setup.patience);
   });
 }
 

@@ -96,6 +96,7 @@ struct LivenessOptions {
   Duration election_timeout{};  // the shortest that a server waits; the longest is twice that
   Duration time_to_apply{};     // what somebody has applied (due_entries.h)
   Duration bound{};             // from the end of the faults until every client is served
+  Duration patience{};          // Setup::patience
 };
 std::unique_ptr<Checker> make_progress(const LivenessOptions& options,
                                        std::shared_ptr<ServerLogs> logs);

@@ -34,7 +34,7 @@ class ProgressCheck final : public Checker {
  public:
   ProgressCheck(const LivenessOptions& options, std::shared_ptr<ServerLogs> logs)
       : Checker("Progress"),
-        clients_("Progress", options.clients, options.bound),
+        clients_("Progress", options.clients, options.bound, options.patience),
         standstill_(options.servers, options.founders, options.safeguards, std::move(logs)) {}
 
   EventKinds interests() const override {

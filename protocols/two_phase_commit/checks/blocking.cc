@@ -31,11 +31,10 @@ std::string counted(size_t count, std::string_view what) {
 class Progress final : public Checker {
  public:
   Progress(LedgerPtr ledger, const LivenessOptions& options)
-      : Checker("Progress"), blocking_(std::move(ledger)) {
-    for (const NodeId client : options.clients) {
-      clients_.try_emplace(client, "Progress", std::vector<NodeId>{client}, options.bound);
-    }
-  }
+      : Checker("Progress"),
+        clients_(options.clients),
+        progress_("Progress", options.clients, options.bound, options.patience),
+        blocking_(std::move(ledger)) {}
   EventKinds interests() const override {
     return Blocking::interests()
         .with(EventKind::kInvoke)
@@ -57,22 +56,17 @@ class Progress final : public Checker {
     if (event.kind == EventKind::kInvoke || event.kind == EventKind::kReturn) {
       history_->follow(event);
     }
-    if (event.kind == EventKind::kHeal || event.kind == EventKind::kEnd) {
-      for (auto& [client, progress] : clients_) progress.on_event(event);
-    } else if (const auto own = clients_.find(event.node); own != clients_.end()) {
-      if (own->second.interests().contains(event.kind)) own->second.on_event(event);
-    }
+    if (progress_.interests().contains(event.kind)) progress_.on_event(event);
   }
   void finish() override {
     std::optional<std::set<NodeId>> blocked;
-    for (auto& [client, progress] : clients_) {
-      progress.finish();
-      const CheckResult result = progress.result();
-      evaluated(result.evaluated);
-      // A client without facts asked for nothing after the faults, and is not judged.
-      if (result.status == CheckStatus::kInconclusive && !result.facts.empty()) {
+    evaluated(progress_.result().evaluated);
+    for (const NodeId client : clients_) {
+      const std::optional<CheckResult> found = progress_.finding_about(client);
+      if (!found) continue;
+      const CheckResult& result = *found;
+      if (result.status == CheckStatus::kInconclusive)
         conclude(result.status, result.message, result.facts, result.event);
-      }
       if (result.status != CheckStatus::kLiveness) continue;
       if (!blocked) blocked = blocked_clients();
       if (blocked->contains(client)) {
@@ -133,7 +127,8 @@ class Progress final : public Checker {
   };
 
   std::vector<RequestedKey> requested_;  // since the healing
-  std::map<NodeId, ProgressChecker> clients_;
+  std::vector<NodeId> clients_;
+  ProgressChecker progress_;
   Blocking blocking_;
   EventIndex healed_ = kNoEvent;
   std::shared_ptr<RunHistory> history_ = std::make_shared<RunHistory>();

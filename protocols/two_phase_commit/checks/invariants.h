@@ -73,6 +73,7 @@ std::unique_ptr<Checker> make_exactly_once(LedgerPtr ledger);
 struct LivenessOptions {
   std::vector<NodeId> clients;
   Duration bound{};
+  Duration patience{};  // Setup::patience
 };
 
 // AC5: after healing, every transaction is decided everywhere, and its coordinator has forgotten

@@ -33,9 +33,17 @@ class KeysAsked {
     if (event.index <= seen_ && event.index != kNoEvent) return;
     seen_ = event.index;
     const Round round{.machine = event.peer, .id = from_wire(work.id()), .number = work.round()};
+    ++requests_;
+    // A request may come again, so the round may already have entries.
+    asked_.for_each(round.id, [&](const Asked& asked) {
+      if (asked.is_of(round)) latest_[asked.key.number] = {requests_, asked_.index_of(asked)};
+    });
     for (const wire::Step& step : work.steps()) {
       const auto [named, is_new] = numbers_.try_emplace(step.key(), names_.size());
-      if (is_new) names_.push_back(step.key());
+      if (is_new) {
+        names_.push_back(step.key());
+        latest_.emplace_back();
+      }
       add(round, {.number = named->second, .excludes = excludes(act_of(step))});
     }
   }
@@ -59,15 +67,25 @@ class KeysAsked {
     }
   };
 
+  // The entry of a key in the last request that had it.
+  struct Latest {
+    uint64_t request = 0;
+    size_t entry = 0;
+  };
+
   void add(const Round& round, Key key) {
-    Asked* const known = asked_.find(round.id, [&](const Asked& asked) {
-      return asked.key.number == key.number && asked.is_of(round);
-    });
-    if (known == nullptr) return asked_.add(round.id, {round.machine, round.number, key});
-    known->key.excludes |= key.excludes;
+    Latest& latest = latest_[key.number];
+    if (latest.request == requests_) {
+      asked_.at(latest.entry).key.excludes |= key.excludes;
+    } else {
+      latest = {requests_, asked_.all().size()};
+      asked_.add(round.id, {round.machine, round.number, key});
+    }
   }
 
   TxnLog<Asked> asked_;
+  std::vector<Latest> latest_;  // by the number of the key
+  uint64_t requests_ = 0;
   HashMap<std::string, uint32_t> numbers_;
   std::vector<std::string> names_;
   EventIndex seen_ = kNoEvent;

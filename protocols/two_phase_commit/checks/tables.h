@@ -95,6 +95,9 @@ class TxnLog {
       visit(entries_[next - 1]);
   }
   const std::vector<T>& all() const { return entries_; }
+  T& at(size_t index) { return entries_[index]; }
+  // The position in all() of an entry that find() or for_each() gave.
+  size_t index_of(const T& entry) const { return static_cast<size_t>(&entry - entries_.data()); }
 
  private:
   std::vector<T> entries_;

@@ -7,9 +7,15 @@
 // one that asked before the `heal` event and still waits when the bound is over. A client that
 // stopped asking earlier without an answer leaves the check inconclusive. A client that has had
 // nothing to ask gets at least a quarter of the bound from its first invocation.
+//
+// With a patience, a later answer counts too if the client was waiting in a queue. That is so
+// unless all clients went without an answer for longer than the patience, or the client starved:
+// requests that came later than its own overtook it again and again.
 #pragma once
 
 #include <map>
+#include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -22,6 +28,9 @@ class ProgressChecker final : public Checker {
  public:
   // `clients`: who must be served. `bound`: from healing to the first answer.
   ProgressChecker(std::string name, std::vector<NodeId> clients, Duration bound);
+  // A `patience` of zero allows no queue.
+  ProgressChecker(std::string name, const std::vector<NodeId>& clients, Duration bound,
+                  Duration patience);
 
   EventKinds interests() const override {
     return EventKinds(EventKind::kHeal, EventKind::kOutside, EventKind::kInvoke, EventKind::kReturn)
@@ -30,6 +39,9 @@ class ProgressChecker final : public Checker {
   }
   void on_event(const TraceEvent& event) override;
   void finish() override;
+
+  // What finish() holds against that client, if anything. Call it after the last event.
+  std::optional<CheckResult> finding_about(NodeId client) const;
 
  private:
   struct Asked {
@@ -44,14 +56,25 @@ class ProgressChecker final : public Checker {
     std::vector<Fact> facts;               // what it asked after healing, and was told
     std::map<uint64_t, Time> invocations;  // after healing, not yet returned
     Time last_return{};                    // after healing
+    Time in_queue_since{};                 // the healing, its first request, or its last answer
+    uint64_t overtaken = 0;                // since then, by answers to later requests
+    Duration silence{};                    // the longest in which it asked and nobody was answered
   };
 
   void follow_before(const TraceEvent& event);
-  void conclude_waiting(NodeId client, const Asked& asked);
-  void conclude_unserved(NodeId client, const Waiting& waiting);
+  void follow_return(const TraceEvent& event, Waiting& waiting);
+  void follow_queue(const TraceEvent& answer, Time asked_at);
+  bool has_starved(const Waiting& waiting) const;
+  std::string why_no_queue(const Waiting& waiting) const;
+  std::string time_allowed() const;
+  CheckResult finding_of_waiting(NodeId client, const Waiting& waiting) const;
+  CheckResult finding_of_unserved(NodeId client, const Waiting& waiting) const;
 
   HashMap<NodeId, Waiting> clients_;
+  std::set<NodeId> unanswered_;  // of the clients, with all that they asked after the healing
   Duration bound_;
+  Duration patience_{};
+  Time last_answer_{};  // to any client; the healing, if that was later
   bool healed_ = false;
   Time healed_at_{};
   Time ended_at_{};

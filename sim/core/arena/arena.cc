@@ -25,6 +25,8 @@ namespace arena_state {
 constinit bool inside = false;
 constinit ArenaHeap* heap = nullptr;
 constinit size_t bytes = 0;
+constinit bool may_free_outside = false;
+constinit bool has_freed_outside = false;
 
 }  // namespace arena_state
 
@@ -45,6 +47,7 @@ std::byte* const kHigh = kLow + kHalf;
 // What is accessible.
 enum class Extent { kWhole, kLowHalf, kHighHalf };
 constinit Extent extent = Extent::kWhole;
+constinit bool is_retired = false;
 
 ArenaHeap::Options heap_options(const ArenaOptions& options) {
   if (options.salt == 0) return {.limit = options.limit, .fill = RunArena::kFill};
@@ -123,12 +126,20 @@ void move_to(Extent next, const ArenaHeap::Options& options) {
 
 bool RunArena::enabled() {
   static const bool available = reserve();
-  return available;
+  return available && !is_retired;
+}
+
+void RunArena::retire() {
+  CHECK(!arena_state::inside);
+  is_retired = true;
+  heap = nullptr;
 }
 
 void RunArena::reset(const ArenaOptions& options) {
   if (!enabled()) return;
   CHECK(!arena_state::inside);
+  arena_state::may_free_outside = options.may_free_outside;
+  arena_state::has_freed_outside = false;
   const ArenaHeap::Options next = heap_options(options);
   if (options.alternate) {
     move_to(extent == Extent::kLowHalf ? Extent::kHighHalf : Extent::kLowHalf, next);

@@ -45,6 +45,9 @@
 //      any time, so they happen in an Outside scope.
 //   5. Never hash or order by an address, in the arena or out of it.
 //
+// Users' protocols need not keep rules 2 to 4: sim/run/native/run_memory.h retires the arena after
+// a run that has broken one.
+//
 // What checks the rules: `words_pointing_in()` (sim/core/arena/arena_scan.h) finds pointers that
 // would dangle; runs in alternating halves of the arena, with the other half inaccessible, die
 // where one is used; runs with another `salt` must give the same trace.
@@ -77,6 +80,8 @@ struct ArenaOptions {
   // Use the half of the arena that was not used last, and make that one inaccessible, so that a
   // stale pointer into it is fatal. Slow (a system call or two); for tests.
   bool alternate = false;
+  // Freeing a block of the ordinary heap is not fatal. Ask is_reached_from_outside() afterwards.
+  bool may_free_outside = false;
 };
 
 class RunArena {
@@ -96,6 +101,10 @@ class RunArena {
   // Drops everything that was allocated inside, and prepares for a run with these options. The used
   // memory is filled, so that whoever still points to it notices. Only outside.
   static void reset(const ArenaOptions& options = {});
+
+  // Leaves all that was allocated inside where it is, for the rest of the process, because
+  // something outside points to it. From then on enabled() is false. Only outside.
+  static void retire();
 
   // A copy of everything that was allocated inside. Only outside, and only if enabled().
   static std::vector<std::byte> save();

@@ -83,6 +83,29 @@ void ArenaHeap::restore(const std::byte* copy, size_t bytes) {
   ready_ = next_;
 }
 
+size_t ArenaHeap::total_of(uint32_t index) {
+  if (index <= kSmall / 16) return size_t{index} * 16;
+  const size_t beyond = index - kSmall / 16 - 1;
+  return (9 + beyond % 8) << (7 + beyond / 8);
+}
+
+std::vector<ArenaHeap::Block> ArenaHeap::live_blocks() const {
+  const auto offset_of = [this](const std::byte* address) {
+    return static_cast<size_t>(address - reinterpret_cast<const std::byte*>(this));
+  };
+  std::vector<Block> live;
+  for (const std::byte* block = begin_; block < next_;) {
+    const Header& head = *reinterpret_cast<const Header*>(block);
+    const bool is_intact =
+        (head.mark == kLive || head.mark == kFree) && head.index > 0 && head.index < kSizes;
+    // Nothing is known of what follows a header that the run has overwritten.
+    const std::byte* const end = is_intact ? block + total_of(head.index) : next_;
+    if (!is_intact || head.mark == kLive) live.push_back({offset_of(block), offset_of(end)});
+    block = end;
+  }
+  return live;
+}
+
 void ArenaHeap::forget(std::byte* from) {
   next_ = std::min(next_, from);
   painted_ = std::min(painted_, from);

@@ -19,6 +19,7 @@
 #include <bit>
 #include <cstddef>
 #include <cstdint>
+#include <vector>
 
 namespace seedbed {
 
@@ -79,6 +80,14 @@ class ArenaHeap {
     free_[head->index] = block;
   }
 
+  // A block with its header, by its distances from this object.
+  struct Block {
+    size_t begin;
+    size_t end;
+  };
+  // Those that were not freed, in the order of their addresses.
+  std::vector<Block> live_blocks() const;
+
   bool exhausted() const { return exhausted_; }
   const std::byte* begin() const { return begin_; }
   const std::byte* end() const { return next_; }
@@ -115,6 +124,8 @@ class ArenaHeap {
     const size_t steps = ((total - 1) >> step) + 1;  // 9 to 16
     return {steps << step, static_cast<uint32_t>(kSmall / 16 + (width - 11) * 8 + steps - 8)};
   }
+
+  static size_t total_of(uint32_t index);  // the inverse of size_class()
 
   void* take_free(size_t index) {
     Free* const block = free_[index];

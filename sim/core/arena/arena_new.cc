@@ -11,7 +11,10 @@
 #include <new>
 
 #include "sim/core/arena/arena_state.h"
+#include "sim/core/call_stack.h"
 #include "sim/core/check.h"
+#include "sim/core/fiber.h"
+#include "sim/core/guard.h"
 #include "sim/core/host/out_of_memory.h"
 #include "sim/core/sanitizers.h"
 
@@ -90,7 +93,11 @@ inline void* reuse_or_take(size_t bytes) {
 
 [[gnu::noinline]] void give_outside(void* memory) noexcept {
   // The exception for a failed allocation may come from outside, and its run decides nothing.
-  if (state::inside && memory != nullptr && !seedbed::shortage_state::was_refused_memory) {
+  const bool is_foreign =
+      state::inside && memory != nullptr && !seedbed::shortage_state::was_refused_memory;
+  if (is_foreign && state::may_free_outside) {
+    state::has_freed_outside = true;
+  } else if (is_foreign) {
     seedbed::check_failed(
         "RunArena: memory from outside a run was freed inside it: is there a static that changes? "
         "(watchers use RunArena::Outside)",
@@ -165,8 +172,13 @@ struct __cxa_dependent_exception;
 extern "C" {
 
 void* __cxa_allocate_exception(size_t thrown_bytes) noexcept {
-  return static_cast<std::byte*>(take_exception(kExceptionHeader + thrown_bytes)) +
-         kExceptionHeader;
+  void* const object =
+      static_cast<std::byte*>(take_exception(kExceptionHeader + thrown_bytes)) + kExceptionHeader;
+  // Every crash of a node throws in each of its fibers, and nobody asks for those stacks.
+  const seedbed::Fiber* const fiber = seedbed::Fiber::current();
+  if (seedbed::guard_state::run != nullptr && (fiber == nullptr || !fiber->being_killed()))
+    seedbed::note_throw(object);
+  return object;
 }
 
 void __cxa_free_exception(void* thrown) noexcept {

@@ -10,6 +10,7 @@
 #include <string_view>
 
 #include "sim/core/arena/arena.h"
+#include "sim/core/arena/arena_state.h"
 #include "sim/core/check.h"
 
 namespace seedbed {
@@ -103,6 +104,19 @@ std::vector<StrayPointer> words_pointing_in(SkippedRange skip) {
     if (mapping.name != "[stack]") scan.search(mapping);
   }
   return scan.take();
+}
+
+bool is_reached_from_outside(SkippedRange skip) {
+  if (!RunArena::enabled()) return false;
+  if (arena_state::has_freed_outside) return true;
+  const std::vector<ArenaHeap::Block> live = arena_state::heap->live_blocks();
+  if (live.empty()) return false;
+  const auto offset_of_heap = reinterpret_cast<uintptr_t>(arena_state::heap) - RunArena::kBase;
+  return std::ranges::any_of(words_pointing_in(skip), [&](const StrayPointer& stray) {
+    const size_t offset = stray.offset - offset_of_heap;
+    const auto block = std::ranges::upper_bound(live, offset, {}, &ArenaHeap::Block::end);
+    return block != live.end() && block->begin <= offset;
+  });
 }
 
 }  // namespace seedbed

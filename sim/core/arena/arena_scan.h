@@ -7,7 +7,7 @@
 //
 // Every such word that is still there when the run is over belongs to somebody who will outlive it:
 // a static, a cache of a library, a thread_local, an object made outside and changed inside (see
-// the rules in sim/core/arena/arena.h). Linux only; for tests, where it takes some milliseconds.
+// the rules in sim/core/arena/arena.h). Linux only; it takes some milliseconds.
 //
 // It looks at memory and not at types, so it can be wrong. It reports words that nobody will read:
 // what was freed on the heap, and integers that look like addresses. Hence compare with a scan of
@@ -35,5 +35,9 @@ struct SkippedRange {
   size_t bytes = 0;
 };
 std::vector<StrayPointer> words_pointing_in(SkippedRange skip = {});
+
+// True if the run has freed a block of the ordinary heap, or if a word outside points into a block
+// that the run has not freed. Quick if the run has freed all of them. Only outside.
+bool is_reached_from_outside(SkippedRange skip = {});
 
 }  // namespace seedbed

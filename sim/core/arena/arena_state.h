@@ -17,6 +17,10 @@ extern constinit ArenaHeap* heap;
 // RunArena::kBytes, or 0 as long as the range is not ours.
 extern constinit size_t bytes;
 
+// ArenaOptions::may_free_outside, and whether this run has done so.
+extern constinit bool may_free_outside;
+extern constinit bool has_freed_outside;
+
 inline bool contains(const void* address) {
   return reinterpret_cast<uintptr_t>(address) - RunArena::kBase < bytes;
 }

@@ -14,9 +14,13 @@
 #include <algorithm>
 #include <cstdint>
 #include <cstdlib>
+#include <map>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
+
+#include "sim/core/arena/arena.h"
 
 extern "C" int open(const char* path, int flags, ...);
 
@@ -147,7 +151,20 @@ bool begins_with_any(std::string_view text, const std::vector<std::string_view>&
 struct Frame {
   std::string name;
   bool of_a_standard_library = false;
+  bool of_a_logging_library = false;
+  bool of_a_shared_library = false;
 };
+
+// Header-only libraries have no file of their own, so their namespaces tell.
+bool is_in_logging_library(std::string_view object, std::string_view function) {
+  if (begins_with_any(object, {"libspdlog", "libglog", "libboost_log", "liblog4c", "libabsl_log"}))
+    return true;
+  function = function.substr(0, function.find_first_of("(<"));
+  function.remove_prefix(function.rfind(' ') + 1);  // the result type of a template
+  return begins_with_any(
+      function, {"spdlog::", "google::Log", "google::glog",
+                 "boost::log::", "plog::", "loguru::", "log4cplus::", "log4cxx::", "el::base::"});
+}
 
 // `after`: where it goes on, which is behind the call.
 Frame describe(const std::byte* after) {
@@ -169,24 +186,48 @@ Frame describe(const std::byte* after) {
       begins_with_any(object, {"libc.so", "libc-", "libstdc++", "libc++", "libgcc_s", "ld-linux",
                                "libasan", "libubsan", "libtsan"}) ||
       begins_with_any(frame.name, {"std::", "__gnu_cxx::", "void std::", "int std::"});
+  Dl_info own{};
+  frame.of_a_shared_library = dladdr(reinterpret_cast<const void*>(&add_frame), &own) != 0 &&
+                              own.dli_fbase != info.dli_fbase;
+  frame.of_a_logging_library = is_in_logging_library(object, frame.name);
   return frame;
 }
 
-std::string innermost(const Stack& stack, const void* from) {
-  const auto* end = stack.frames.data() + stack.size;
-  for (const auto* at = std::find(stack.frames.data(), end, from); at != end; ++at) {
-    const Frame frame = describe(*at);
-    if (!frame.of_a_standard_library) return frame.name;
+// The innermost frame that is not one of the C or C++ library's, beginning at `from`.
+Frame innermost(const void* from) {
+  Stack stack;
+  _Unwind_Backtrace(add_frame, &stack);
+  const auto* const begin = std::as_const(stack).frames.data();
+  const auto* const end = begin + stack.size;
+  for (const auto* at = std::find(begin, end, from); at != end; ++at) {
+    Frame frame = describe(*at);
+    if (!frame.of_a_standard_library) return frame;
   }
-  return describe(static_cast<const std::byte*>(from)).name;
+  return describe(static_cast<const std::byte*>(from));
 }
 
 }  // namespace
 
-CallerName caller_name(const void* from) {
+bool is_called_by_shared_library(const void* from) {
+  const RunArena::Outside outside;
+  return innermost(from).of_a_shared_library;
+}
+
+bool is_called_by_logging_library() {
+  const RunArena::Outside outside;
+  // Never deleted, because a static's destructor may still log.
+  static auto* const known = new std::map<const std::byte*, bool>();
   Stack stack;
   _Unwind_Backtrace(add_frame, &stack);
-  const std::string name = innermost(stack, from);
+  return std::any_of(stack.frames.begin(), stack.frames.begin() + stack.size, [](auto* address) {
+    const auto [entry, is_new] = known->try_emplace(address);
+    if (is_new) entry->second = describe(address).of_a_logging_library;
+    return entry->second;
+  });
+}
+
+CallerName caller_name(const void* from) {
+  const std::string name = innermost(from).name;
   CallerName result;
   std::copy_n(name.begin(), std::min(name.size(), result.text.size() - 1), result.text.begin());
   return result;

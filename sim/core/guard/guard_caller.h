@@ -14,4 +14,10 @@ struct CallerName {
 // names. Allocates, and reads the program's file: only outside of a run's memory.
 CallerName caller_name(const void* from);
 
+// True if that caller lies in a shared library, and not in the executable.
+bool is_called_by_shared_library(const void* from);
+
+// True if a function of spdlog, glog, Boost.Log or the like is on the stack.
+bool is_called_by_logging_library();
+
 }  // namespace seedbed

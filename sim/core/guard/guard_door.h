@@ -9,11 +9,13 @@
 #include <dlfcn.h>
 
 #include <cstring>
+#include <string_view>
 
 #include "sim/core/arena/arena.h"
 #include "sim/core/arena/arena_state.h"
 #include "sim/core/check.h"
 #include "sim/core/guard.h"
+#include "sim/core/guard/guard_caller.h"
 #include "sim/core/guard/guard_refuse.h"
 
 namespace seedbed {
@@ -33,6 +35,12 @@ inline constexpr const char* kFailStop = "Env::fail_stop()";
 inline constexpr const char* kOperate = "Process::operate()";
 
 inline bool in_a_run() { return guard_state::run != nullptr; }
+
+// A logging library may read the clock and write its files, because nothing of that comes back to
+// the protocol. It may not start a thread or wait for one.
+[[gnu::noinline]] inline bool is_refused(std::string_view function) {
+  return function.starts_with("pthread_") || !is_called_by_logging_library();
+}
 
 // The definition of `name` that the guard's own hides, or null.
 #if defined(__GLIBC__) && __GLIBC__ == 2 && __GLIBC_MINOR__ < 36
@@ -72,7 +80,7 @@ Function* real(const char* name, Function*& known) {
   }())
 #define GUARDED(name, instead, refused, ...)                                 \
   do {                                                                       \
-    if (seedbed::in_a_run()) [[unlikely]] {                                  \
+    if (seedbed::in_a_run() && seedbed::is_refused(#name)) [[unlikely]] {    \
       seedbed::refuse(#name, seedbed::instead, __builtin_return_address(0)); \
       return refused;                                                        \
     }                                                                        \

@@ -42,7 +42,11 @@ constexpr bool sanitizer_needs(std::string_view name) {
 
 using Door = Word(Word, Word, Word, Word, Word, Word, Word, Word);
 
-// These two are compiled once, and not into each of several hundred functions.
+// These three are compiled once, and not into each of several hundred functions.
+[[gnu::noinline]] bool is_allowed(const char* name) {
+  return sanitizer_needs(name) || !is_refused(name);
+}
+
 [[gnu::noinline]] Door* real_door(const char* name, Door*& known) { return real(name, known); }
 
 [[gnu::noinline]] void refuse_door(const char* name, const char* instead, void* caller) {
@@ -59,7 +63,7 @@ using seedbed::Word;
   SEEDBED_DOOR Word guarded_##name(Word, Word, Word, Word, Word, Word, Word, Word) __asm__(#name); \
   Word guarded_##name(Word a, Word b, Word c, Word d, Word e, Word f, Word g, Word h) {            \
     static constinit decltype(&guarded_##name) known = nullptr;                                    \
-    if (!seedbed::in_a_run() || seedbed::sanitizer_needs(#name)) [[likely]]                        \
+    if (!seedbed::in_a_run() || seedbed::is_allowed(#name)) [[likely]]                             \
       return seedbed::real_door(#name, known)(a, b, c, d, e, f, g, h);                             \
     seedbed::refuse_door(#name, seedbed::instead, __builtin_return_address(0));                    \
     return answer;                                                                                 \

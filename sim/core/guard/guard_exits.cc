@@ -9,6 +9,7 @@
 #include <cstdlib>
 #include <vector>
 
+#include "sim/core/crash/crash_trap.h"
 #include "sim/core/guard/guard_door.h"
 
 #if defined(__GLIBC__) && !defined(SEEDBED_NO_GUARD)
@@ -52,6 +53,20 @@ EXIT(_Exit)
 EXIT(quick_exit)
 EXIT(pthread_exit)
 EXIT(thrd_exit)
+
+// What assert() calls. The report of a trapped crash quotes the condition, so nothing is printed.
+[[noreturn]] SEEDBED_DOOR void guarded_assert_fail(const char*, const char*, unsigned,
+                                                   const char*) __asm__("__assert_fail");
+void guarded_assert_fail(const char* condition, const char* file, unsigned line,
+                         const char* function) {
+  static constinit decltype(&guarded_assert_fail) known = nullptr;
+  if (seedbed::is_crash_trapped()) {
+    seedbed::note_failed_assertion(condition);
+    std::abort();
+  }
+  seedbed::real("__assert_fail", known)(condition, file, line, function);
+  __builtin_unreachable();
+}
 
 // The other exec functions are in guard_doors.cc.
 #define EXECUTE(name)                                                     \

@@ -8,7 +8,9 @@
 #include "sim/core/arena/arena.h"
 #include "sim/core/guard.h"
 #include "sim/core/guard/guard_caller.h"
+#include "sim/core/guard/guard_door.h"
 #include "sim/core/hash.h"
+#include "sim/core/held_locks.h"
 #include "sim/core/scheduler.h"
 
 namespace seedbed {
@@ -30,11 +32,20 @@ Sentence sentence(std::string_view function, std::string_view instead, const voi
   return sentence;
 }
 
+// A library may look for its settings when it is first used. The caller's answer is the same on
+// every machine: the variable is not set, and the file cannot be opened.
+bool is_setting_up_library(std::string_view function, std::string_view instead, const void* from) {
+  const bool reads_variable = function == "getenv" || function == "secure_getenv";
+  const bool reads_file_once = instead == kDisk && is_in_once_function();
+  return (reads_variable || reads_file_once) && is_called_by_shared_library(from);
+}
+
 }  // namespace
 
 void refuse(std::string_view function, std::string_view instead, const void* from) {
   Scheduler& run = *guard_state::run;
   if (run.end() != RunEnd::kRunning) return;  // the first reason stands
+  if (is_setting_up_library(function, instead, from)) return;
   Sentence why;
   {
     const RunArena::Outside outside;  // and the guard is down, for we open files

@@ -15,11 +15,11 @@
 
 #include "sim/child/test_template.h"
 #include "sim/core/check.h"
+#include "sim/core/crash/last_words.h"
 #include "sim/core/hash.h"
 #include "sim/driver/load/named_images.h"
 #include "sim/driver/load/named_programs.h"
 #include "sim/explore/child.h"
-#include "sim/explore/last_words.h"
 #include "sim/explore/reproducer/replay/limit_endings.h"
 #include "sim/guest/environment.h"
 #include "sim/guest/file_tree.h"

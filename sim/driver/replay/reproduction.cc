@@ -69,7 +69,7 @@ void search_nearby(const Reproducer& reproducer, const DriverContext& context,
 void compare_failures(const Reproducer& reproducer, const RunResult& result, Reproduction& found) {
   using enum Reproduction::Outcome;
   if (!found.was_failure || classify(result.verdict) != SearchOutcome::kFinding) {
-    found.outcome = to_string(result.verdict) == reproducer.verdict ? kSameFailure : kNotReproduced;
+    found.outcome = verdict_name(result) == reproducer.verdict ? kSameFailure : kNotReproduced;
     return;
   }
   if (!shows_recorded_bug(result, reproducer)) {

@@ -86,19 +86,19 @@ Reproducer reproducer_from(const std::string& announcement, const Scenario& give
 
 RunRecord record_of(const CampaignOptions& options, const explore::Report& finished) {
   const Job job = job_of(options, finished.job());
-  RunRecord run{.scenario = job.scenario,
-                .seed = job.seed,
-                .ending = finished.explored() ? Ending::kExplored
-                                              : ending_of(static_cast<Verdict>(finished.verdict())),
-                .events = finished.events(),
-                .core_time = std::chrono::nanoseconds(finished.core_ns()),
-                .run_twice = finished.run_twice(),
-                .faults = tally_from(finished.faults()),
-                .probes = tally_from(finished.probes()),
-                .looked = tally_from(finished.looked()),
-                .check_summary = finished.check_summary(),
-                .strategy = strategy_of(options, finished),
-                .gap_signs = tally_from(finished.gap_signs())};
+  RunRecord run{
+      .scenario = job.scenario,
+      .seed = job.seed,
+      .ending = finished.explored() ? Ending::kExplored : static_cast<Ending>(finished.verdict()),
+      .events = finished.events(),
+      .core_time = std::chrono::nanoseconds(finished.core_ns()),
+      .run_twice = finished.run_twice(),
+      .faults = tally_from(finished.faults()),
+      .probes = tally_from(finished.probes()),
+      .looked = tally_from(finished.looked()),
+      .check_summary = finished.check_summary(),
+      .strategy = strategy_of(options, finished),
+      .gap_signs = tally_from(finished.gap_signs())};
   if (!finished.explored()) add_findings(finished, run);
   if (options.explorer == Strategy::kUniform) {
     run.features = features_of(run);

@@ -16,15 +16,16 @@
 #include <vector>
 
 #include "sim/child/process_tree.h"
+#include "sim/core/crash/last_words.h"
 #include "sim/core/host/out_of_memory.h"
 #include "sim/explore/campaign/channel.h"
 #include "sim/explore/campaign/check_counts.h"
+#include "sim/explore/campaign/ending.h"
 #include "sim/explore/campaign/extremes_watch.h"
 #include "sim/explore/campaign/reports.h"
 #include "sim/explore/controls.pb.h"
 #include "sim/explore/expectation.h"
 #include "sim/explore/explorers/explorer.h"
-#include "sim/explore/last_words.h"
 #include "sim/explore/reproducer/replay/byte_comparison.h"
 #include "sim/explore/reproducer/replay/limit_endings.h"
 #include "sim/explore/stored_diagnosis.h"
@@ -71,7 +72,7 @@ void report_coverage(const RunResult& result, explore::Report& report) {
 }
 
 void report_verdict(const RunResult& result, explore::Report& report) {
-  report.set_verdict(static_cast<uint32_t>(result.verdict));
+  report.set_verdict(static_cast<uint32_t>(*ending_named(verdict_name(result))));
   report.set_check(result.reason_check);
   report.set_reason(result.reason);
   if (result.diagnosis != Diagnosis()) store(result.diagnosis, report.mutable_diagnosis());
@@ -219,6 +220,7 @@ class Jobs {
                         std::string(expected_verdict(scenario)));
     }
     for (const std::string& probe : judgement.unreached) report.add_unreached(probe);
+    if (has_crashed(result)) return;  // no check has judged it
     // The first seed always, so that a short campaign compares something too. A guided hunt of real
     // servers has few ordinary runs, and does not begin with one.
     const bool is_first =

@@ -273,8 +273,8 @@ class FaultSearch {
   bool try_substitutes(const FaultSet& faults) {
     const RunResult result =
         trials_.run_to_end(trials_.script_with(difference(all_, united(causes_, faults))));
-    const bool is_like_fault_free = !trials_.shows_failure(result) &&
-                                    to_string(result.verdict) == found_.without_any().verdict();
+    const bool is_like_fault_free =
+        !trials_.shows_failure(result) && verdict_name(result) == found_.without_any().verdict();
     if (!trials_.passes(result) && !is_like_fault_free) return false;
     substitutes_ = faults;
     *found_.mutable_without_decisive() = ending_of(result);

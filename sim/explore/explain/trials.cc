@@ -43,7 +43,7 @@ FaultSet united(const FaultSet& first, const FaultSet& second) {
 
 explore::Ending ending_of(const RunResult& result) {
   explore::Ending ending;
-  ending.set_verdict(std::string(to_string(result.verdict)));
+  ending.set_verdict(std::string(verdict_name(result)));
   ending.set_check(result.reason_check);
   if (has_failure(result)) ending.set_time_ns(nanoseconds(time_of_failure(result)));
   return ending;

@@ -15,14 +15,14 @@ bool broke_anything(const RunResult& result) {
          result.verdict == Verdict::kAssumptionBroken;
 }
 
-// Whether `check`, which originally failed, evaluated this run and found no violation. Assertions
-// and exceptions have no named check; for them it is enough that the run continued.
+// Whether `check`, which originally failed, evaluated this run and found no violation. Assertions,
+// exceptions and crashes have no named check; for them it is enough that the run continued.
 bool was_checked(const RunResult& result, const std::string& check) {
   const bool cut_off =
       result.verdict == Verdict::kInconclusive && is_resource_limit(result.run_end);
   if (cut_off) return false;
-  if (check.empty() || check == "assertion" || check == "exception" || check == "guard") {
-    return true;
+  for (const std::string_view end : {"", "assertion", "exception", "guard", "crash", "hang"}) {
+    if (check == end) return true;
   }
   return std::any_of(result.checks.begin(), result.checks.end(), [&](const CheckResult& one) {
     return one.name == check && one.status != CheckStatus::kInconclusive;
@@ -31,7 +31,8 @@ bool was_checked(const RunResult& result, const std::string& check) {
 
 // Summarises the verdict, the failed check and its message.
 std::string finding(const RunResult& result) {
-  return fmt::format("{} {}: {}", to_string(result.verdict), result.reason_check, result.reason);
+  if (has_crashed(result)) return fmt::format("{}: {}", verdict_name(result), result.reason);
+  return fmt::format("{} {}: {}", verdict_name(result), result.reason_check, result.reason);
 }
 
 bool has_users_bug(const Reproducer& reproducer) {

@@ -26,6 +26,7 @@
 #include "sim/run/plan/clients_only.h"
 #include "sim/run/plan/requests.h"
 #include "sim/run/plan/subject.h"
+#include "sim/run/progress/patience.h"
 #include "sim/run/simulation.h"
 #include "sim/run/text/text_blocks.h"
 #include "sim/run/text_error.h"
@@ -215,7 +216,7 @@ RunResult replay(Runner& runner, const Reproducer& reproducer, RunOptions option
 }
 
 bool shows(const RunResult& result, const Reproducer& reproducer) {
-  if (reproducer.check.empty()) return to_string(result.verdict) == reproducer.verdict;
+  if (reproducer.check.empty()) return verdict_name(result) == reproducer.verdict;
   const Diagnosis* const found = diagnosis_of_recorded_check(result, reproducer);
   return found != nullptr && has_recorded_identity(*found, reproducer);
 }
@@ -224,7 +225,7 @@ void note_result(Reproducer& reproducer, const RunResult& result, std::string_vi
   reproducer.revision = std::string(revision);
   reproducer.trace_hash = result.trace_hash;
   reproducer.output.Clear();
-  reproducer.verdict = std::string(to_string(result.verdict));
+  reproducer.verdict = std::string(verdict_name(result));
   reproducer.check = result.reason_check;
   reproducer.message = result.reason;
   reproducer.diagnosis = result.diagnosis;
@@ -287,6 +288,7 @@ Reproducer parse_reproducer(std::string_view text, std::string_view place,
     }
   }
   keep_recorded_rules(reproducer.scenario);
+  keep_rule_of_progress(reproducer.scenario);
   if (!read.mutant().empty()) set_mutant(reproducer.scenario, read.mutant());
   if (read.clients_only()) keep_client_checks(reproducer.scenario);
   try {

@@ -126,7 +126,7 @@ explore::ShrinkOutcome run_shrink_trial(Runner& runner, const Reproducer& origin
   const RunResult result = variants == nullptr
                                ? runner.run(scenario, trial.seed(), options)
                                : run_variant(*variants, scenario, trial, options, outcome);
-  outcome.set_verdict(std::string(to_string(result.verdict)));
+  outcome.set_verdict(std::string(verdict_name(result)));
   outcome.set_shows_failure(shows(result, original));
   outcome.set_message(result.reason);
   const Diagnosis* const of_check = diagnosis_of_recorded_check(result, original);

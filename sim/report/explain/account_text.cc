@@ -91,7 +91,7 @@ std::string render_account(const Account& account, const FailingRun& run,
   const Ink ink(style.colour);
   const RunResult& result = run.result;
   Page page;
-  page.line(fmt::format("{}  {}", ink.bad(headline(result.verdict)), plain(run_name(result))));
+  page.line(fmt::format("{}  {}", ink.bad(headline(result)), plain(run_name(result))));
   page.paragraph(2, result.reason_check.empty()
                         ? result.reason
                         : fmt::format("{}: {}", result.reason_check, result.reason));

@@ -67,7 +67,7 @@ void add_page_answers(const ReportInput& input, PageJson& verdict) {
 PageJson page_verdict(const ReportInput& input, EventIndex noticed) {
   const RunResult& result = input.result;
   PageJson verdict{{"name", to_string(result.verdict)},
-                   {"headline", headline(result.verdict)},
+                   {"headline", headline(result)},
                    {"check", printable(result.reason_check)},
                    {"message", printable(result.reason)},
                    {"reproduce", printable(input.reproduce)},

@@ -19,6 +19,7 @@
 #include "sim/check/text.h"
 #include "sim/history/history.h"
 #include "sim/run/availability/conditions.h"
+#include "sim/run/availability/promise.h"
 #include "sim/run/scenario.pb.h"
 
 namespace seedbed {
@@ -39,7 +40,7 @@ std::string_view rpc_named_by(std::string_view type, std::string_view suffix) {
 class ResponsiveChecker final : public Checker {
  public:
   explicit ResponsiveChecker(const Setup& setup)
-      : Checker(std::string(kResponsive)), promise_(setup.scenario->availability()) {
+      : Checker(std::string(kResponsive)), promise_(availability_of(setup)) {
     for (const NodeId client : setup.clients) clients_.try_emplace(client);
   }
 

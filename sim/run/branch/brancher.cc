@@ -5,7 +5,9 @@
 #include "sim/core/arena/arena.h"
 #include "sim/core/hash.h"
 #include "sim/run/branch/program_brancher.h"
-#include "sim/run/defaults.h"
+#include "sim/run/native/globals.h"
+#include "sim/run/native/run_memory.h"
+#include "sim/run/plan/subject.h"
 #include "sim/run/simulation.h"
 
 namespace seedbed {
@@ -42,7 +44,7 @@ Brancher::~Brancher() = default;
 
 RunResult Brancher::run(const std::shared_ptr<const Trunk>& trunk,
                         const std::vector<run::Branch>& branches, const BranchOptions& options) {
-  if (has_arena(trunk->scenario)) return run_in_arena(trunk, branches, options);
+  if (!subject_of(trunk->scenario).has_processes) return run_in_arena(trunk, branches, options);
   return programs_->run(trunk, branches, options);
 }
 
@@ -61,27 +63,25 @@ RunResult Brancher::run_in_arena(const std::shared_ptr<const Trunk>& trunk,
                                  const std::vector<run::Branch>& branches,
                                  const BranchOptions& options) {
   // Only the rehearsal sees a refused call that the code under test makes once in each process.
-  if (const std::string refused = runner_.rehearse(trunk->scenario, trunk->seed);
-      !refused.empty()) {
+  if (const auto rehearsal = runner_.rehearse(trunk->scenario, trunk->seed);
+      rehearsal && rehearsal->run_end == RunEnd::kRefused) {
     RunResult result = run_in_arena(trunk, branches, options);
     result.run_end = RunEnd::kRefused;
-    result.end_message = refused;
+    result.end_message = rehearsal->end_message;
     decide_by_checks(result);
     return result;
   }
   const std::vector<Key> keys = keys_of(*trunk, branches);
+  RunArena::reset(arena_options_of(trunk->scenario));
   Simulation* simulation = nullptr;
-  size_t next = keys.size();
+  // Without an arena the run is made on the heap, and from its start.
+  size_t next = RunArena::enabled() ? keys.size() : 0;
   while (simulation == nullptr && next > 0) simulation = restore(keys[--next]);
-  if (simulation == nullptr) {
-    const int64_t limit_mib = VALUE_OR_DEFAULT(trunk->scenario.data.limits(), memory_mib);
-    RunArena::reset({.limit = static_cast<size_t>(limit_mib) << 20});
-  }
+  const GlobalsWatch watch(trunk->scenario);
   RunResult result;
   {
     const RunArena::Inside inside;
     if (simulation == nullptr) {
-      // Never deleted: the arena drops it.
       simulation =
           new Simulation(trunk->scenario, trunk->seed, runner_.stacks_, {}, &trunk->script, false);
       simulation->start();
@@ -98,8 +98,7 @@ RunResult Brancher::run_in_arena(const std::shared_ptr<const Trunk>& trunk,
     simulation->report(result);
     result.stale.clear();
   }
-  runner_.stacks_.release_all();
-  RunArena::reset();
+  end_run_in_arena(simulation, trunk->scenario, runner_.stacks_, result);
   return result;
 }
 
@@ -121,8 +120,11 @@ Simulation* Brancher::restore(const Key& key) {
 void Brancher::save(const Key& key, const std::shared_ptr<const Trunk>& trunk,
                     Simulation& simulation) {
   const RunArena::Outside outside;
+  if (!RunArena::enabled()) return;
   if (std::get<Time>(key) == kStart || by_key_.contains(key) || RunArena::used() > max_bytes_ / 4)
     return;
+  // A snapshot does not hold the globals.
+  if (may_change_globals(trunk->scenario) && Globals::of_process().has_run_changed_any()) return;
   snapshots_.push_front({.key = key,
                          .trunk = trunk,
                          .simulation = &simulation,

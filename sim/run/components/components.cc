@@ -104,6 +104,7 @@ std::vector<std::shared_ptr<const Component>> make_components(const Scenario& sc
       component->minimum_ok = minimum_ok(component->scenario);
     }
     component->setup = make_setup(component->scenario);
+    component->setup.patience = whole.patience;
     component->setup.servers = servers_of_component(written, whole);
     component->setup.clients = component->own_clients;
     for (const std::string& name : written.uses()) {

@@ -5,6 +5,7 @@
 #include "sim/history/books.h"
 #include "sim/history/customers.h"
 #include "sim/history/orders.h"
+#include "sim/run/availability/promise.h"
 #include "sim/run/availability/responsive_check.h"
 #include "sim/run/plan/phases.h"
 
@@ -46,17 +47,17 @@ void LatencySamples::await_keys(NodeId client, const Operation& sample) {
   for (const std::string& key : keys) key_users_[key] = client;
 }
 
-void LatencySamples::take(const run::Scenario& data, const std::vector<NodeId>& clients,
-                          Time healed_at) {
+void LatencySamples::take(const Setup& setup, Time healed_at) {
+  const run::Scenario& data = *setup.scenario;
+  const std::vector<NodeId>& clients = setup.clients;
+  const run::Availability promise = availability_of(setup);
   const auto is_idle = [this](NodeId client) { return idle_.contains(client); };
   if (clients.empty() || !std::ranges::all_of(clients, is_idle)) return;
-  const Time begin =
-      std::max(scheduler_.now(), healed_at + data.availability().recovery_ms() * 1ms);
+  const Time begin = std::max(scheduler_.now(), healed_at + promise.recovery_ms() * 1ms);
   scheduler_.extend_time_limit(begin + progress_bound(data) + finish_bound(data) + 1s);
   scheduler_.sleep(begin - scheduler_.now());
   if (!take_alone(data, clients)) return;
-  if (data.availability().concurrent_latency_ms() > 0 && clients.size() > 1)
-    take_concurrently(data, clients);
+  if (promise.concurrent_latency_ms() > 0 && clients.size() > 1) take_concurrently(data, clients);
 }
 
 bool LatencySamples::take_alone(const run::Scenario& data, const std::vector<NodeId>& clients) {

@@ -3,7 +3,7 @@
 // check Responsive judges both kinds.
 //
 //   for (;;) { samples.await_turn(client); perform_one_operation(); }  // a client that is done
-//   samples.take(scenario.data, clients, healed_at);                   // the run
+//   samples.take(setup, healed_at);                                    // the run
 #pragma once
 
 #include <map>
@@ -14,6 +14,7 @@
 #include "sim/core/scheduler.h"
 #include "sim/core/wait.h"
 #include "sim/history/operation.h"
+#include "sim/run/protocol.h"
 #include "sim/run/scenario.pb.h"
 
 namespace seedbed {
@@ -29,7 +30,7 @@ class LatencySamples {
 
   // Blocks. Waits until the system should have recovered, and lets the clients take turns. It does
   // nothing while one of them still works, and ends each kind of sample after limits.progress_ms.
-  void take(const run::Scenario& data, const std::vector<NodeId>& clients, Time healed_at);
+  void take(const Setup& setup, Time healed_at);
 
  private:
   // All three block. Those that return false have met an operation that did not end in time.

@@ -18,7 +18,9 @@ inline Duration faults_end(const run::Scenario& data) {
 }
 // From the end of the faults until each client must have an answer, and until all must be done.
 inline Duration progress_bound(const run::Scenario& data) {
-  return std::chrono::milliseconds(VALUE_OR_DEFAULT(data.limits(), progress_ms));
+  const run::Limits& limits = data.limits();
+  return std::chrono::milliseconds(
+      limits.has_progress_ms() ? limits.progress_ms() : VALUE_OR_DEFAULT(limits, min_progress_ms));
 }
 inline Duration finish_bound(const run::Scenario& data) {
   return std::max<Duration>(progress_bound(data),

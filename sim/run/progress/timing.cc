@@ -9,6 +9,7 @@
 #include "sim/run/components/components.h"
 #include "sim/run/defaults.h"
 #include "sim/run/progress/reason.h"
+#include "sim/run/step_time.h"
 
 namespace seedbed {
 namespace {
@@ -46,25 +47,12 @@ std::string delays_text(int count, std::string_view delay, int64_t microseconds)
                      microseconds / 1000, microseconds % 1000 / 100);
 }
 
-// The mean, between the nodes that are furthest apart.
-Duration round_trip_time(const run::Scenario& data) {
-  const run::Network& network = data.network();
-  const Duration latency =
-      1us * std::max(VALUE_OR_DEFAULT(network, latency_mean_us), network.latency_min_us());
-  return 2 * latency + (data.zones() > 1 ? network.zone_round_trip_ms() : 0) * 1ms;
-}
-
-Duration sync_time(const run::Scenario& data) {
-  return 1us * VALUE_OR_DEFAULT(data.disk(), sync_mean_us).max();
-}
-
 }  // namespace
 
 Duration excess_delay(const Setup& setup) {
   constexpr Duration kAllowed = 50ms;
   if (setup.scenario == nullptr) return {};
-  const Duration step = round_trip_time(*setup.scenario) + sync_time(*setup.scenario);
-  return std::max(step, kAllowed) - kAllowed;
+  return std::max(step_time(*setup.scenario), kAllowed) - kAllowed;
 }
 
 std::optional<Objection> first_unfit_timeout(const Setup& setup,

@@ -7,6 +7,7 @@
 #include "sim/history/history.h"
 #include "sim/run/components/components.h"
 #include "sim/run/plan/phases.h"
+#include "sim/run/progress/patience.h"
 #include "sim/run/progress/reason.h"
 #include "sim/run/progress/timing.h"
 
@@ -19,6 +20,8 @@ bool has_answer(const TraceEvent& returned) {
   return outcome_from(returned.value) == Outcome::kOk || response_from(returned).is_answer();
 }
 
+}  // namespace
+
 bool clocks_need_deadlines(const Scenario& scenario) {
   if (scenario.data.clocks().max_drift_ppm() == 0) return false;
   return scenario.protocol->clock_bound_needs_deadlines ||
@@ -27,9 +30,8 @@ bool clocks_need_deadlines(const Scenario& scenario) {
          });
 }
 
-}  // namespace
-
 bool ends_by_progress(const Scenario& scenario) {
+  if (follows_queues(scenario)) return true;
   const ProtocolSpec& protocol = *scenario.protocol;
   if (protocol.components.empty()) return protocol.ends_by_progress;
   return std::ranges::all_of(protocol.components, [](const ComponentSpec& component) {
@@ -39,7 +41,7 @@ bool ends_by_progress(const Scenario& scenario) {
 
 bool extends_clients_deadline(const Scenario& scenario) {
   return ends_by_progress(scenario) && !scenario.data.limits().has_finish_ms() &&
-         !clocks_need_deadlines(scenario);
+         (follows_queues(scenario) || !clocks_need_deadlines(scenario));
 }
 
 WorkProgress::WorkProgress(const Scenario* scenario, const Setup* setup)
@@ -47,14 +49,15 @@ WorkProgress::WorkProgress(const Scenario* scenario, const Setup* setup)
       setup_(*setup),
       extends_clients_deadline_(extends_clients_deadline(*scenario)),
       extends_servers_deadline_(!data_.limits().has_settle_ms() &&
-                                !clocks_need_deadlines(*scenario)) {
+                                !clocks_need_deadlines(*scenario)),
+      patience_(std::max(setup_.patience, progress_bound(data_))) {
   track(setup_, nullptr);
   for (const auto& component : setup_.components) track(component->setup, component.get());
 }
 
 void WorkProgress::track(const Setup& setup, const Component* component) {
   for (const WorkMeters::Entry& entry : setup.views->get<WorkMeters>()->all) {
-    Tracked work{.entry = entry, .patience = progress_bound(data_)};
+    Tracked work{.entry = entry, .patience = patience_};
     if (!data_.limits().has_progress_ms())
       work.patience = std::max(work.patience, entry.meter->longest_pause());
     if (component != nullptr) {
@@ -78,16 +81,18 @@ std::vector<EventSink*> WorkProgress::sinks() {
 // often. The operations that servers perform on other components are unbounded, and do not count.
 void WorkProgress::on_event(const TraceEvent& event) {
   if (event.kind == EventKind::kHeal) {
-    is_healed_ = true;
+    healed_at_ = event.time;
+    if (scheduler_ != nullptr && extends_clients_deadline_)
+      scheduler_->extend_time_limit(end_of_patience() + settle_time(data_));
     return measure_anew(event.time);
   }
-  if (event.kind != EventKind::kReturn || !is_healed_) return;
+  if (event.kind != EventKind::kReturn || !healed_at_) return;
   if (!std::ranges::binary_search(setup_.clients, event.node)) return;
   measure_anew(event.time);  // the operation may have given the servers more to do
   if (!has_answer(event)) return;
   last_answer_ = event.time;
   if (scheduler_ != nullptr && extends_clients_deadline_)
-    scheduler_->extend_time_limit(event.time + progress_bound(data_));
+    scheduler_->extend_time_limit(end_of_patience());
 }
 
 // Most work is done within half of the quiet time, and then a single sample is enough.
@@ -131,19 +136,25 @@ void WorkProgress::await_servers() {
   }
 }
 
+std::string WorkProgress::patience_text() const {
+  const bool is_least = setup_.patience > Duration::zero();
+  if (patience_ == progress_bound(data_))
+    return fmt::format("limits.{}progress_ms = {}", is_least ? "min_" : "", patience_ / 1ms);
+  return fmt::format("this run's delays and options allow {}", patience_ / 1ms);
+}
+
 std::string WorkProgress::bound_on_clients(const RunResult& result) const {
   if (result.verdict != Verdict::kLiveness) return {};
   if (!last_answer_) {
     if (!result.reason_check.empty()) return {};  // a check has said as much
-    return fmt::format("no operation was answered after the faults (limits.progress_ms = {})",
-                       progress_bound(data_) / 1ms);
+    return fmt::format("no operation was answered after the faults ({})", patience_text());
   }
   const Duration silence = result.end - *last_answer_;
   // A run ends with its last event, which may come shortly before the extended deadline.
   const bool was_extended = extends_clients_deadline_ && result.end > kStart + longest_run(data_);
-  if (silence >= progress_bound(data_) || was_extended) {
-    return fmt::format("no operation was answered in the last {} ms (limits.progress_ms = {})",
-                       silence / 1ms, progress_bound(data_) / 1ms);
+  if (silence >= patience_ || was_extended) {
+    return fmt::format("no operation was answered in the last {} ms ({})", silence / 1ms,
+                       patience_text());
   }
   if (extends_clients_deadline_) return {};  // the trace of an earlier release
   return fmt::format(
@@ -161,8 +172,8 @@ std::string WorkProgress::bound_on_servers(const RunResult& result) const {
   if (extends_servers_deadline_) {
     const Duration standstill = result.end - work->since;
     if (result.end < work->stalls_at()) return {};  // the trace of an earlier release
-    return fmt::format("the {} have not become fewer for {} ms (limits.progress_ms = {})",
-                       left.unit, standstill / 1ms, progress_bound(data_) / 1ms);
+    return fmt::format("the {} have not become fewer for {} ms ({})", left.unit, standstill / 1ms,
+                       patience_text());
   }
   if (!work->has_fallen) return {};  // it stood still in the later half of the quiet time
   return fmt::format(

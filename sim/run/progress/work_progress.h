@@ -27,10 +27,12 @@
 
 namespace seedbed {
 
-// True if the protocol asks for that, or each of the components does.
+// True if the scenario follows queues, or if its protocol or each of its components asks for that.
 bool ends_by_progress(const Scenario& scenario);
 // True if it does, and neither the scenario nor its clocks bind the clients to a deadline.
 bool extends_clients_deadline(const Scenario& scenario);
+// True if its clocks drift, and the bound on their difference assumes the default deadlines.
+bool clocks_need_deadlines(const Scenario& scenario);
 
 class WorkProgress final : public EventSink {
  public:
@@ -46,6 +48,8 @@ class WorkProgress final : public EventSink {
 
   // From now on, each answer after the faults extends the time limit of `scheduler`.
   void control(Scheduler& scheduler) { scheduler_ = &scheduler; }
+  // After the healing: when the clients will have gone without an answer for too long.
+  Time end_of_patience() const { return last_answer_.value_or(*healed_at_) + patience_; }
   // Blocks until no work is left, or until all that is left has stopped shrinking. Returns at once
   // if the servers' deadline is binding. Call control() first.
   void await_servers();
@@ -99,6 +103,7 @@ class WorkProgress final : public EventSink {
   EventKinds interests() const override { return EventKinds(EventKind::kHeal, EventKind::kReturn); }
   void on_event(const TraceEvent& event) override;
 
+  std::string patience_text() const;
   void track(const Setup& setup, const Component* component);
   void measure_anew(Time now);
   void sample(Time now);
@@ -113,7 +118,8 @@ class WorkProgress final : public EventSink {
   std::vector<Tracked> tracked_;
   std::deque<ComponentSink> component_sinks_;
   Sampler sampler_{*this};
-  bool is_healed_ = false;
+  Duration patience_;
+  std::optional<Time> healed_at_;
   std::optional<Time> last_answer_;  // after healing
   Time next_sample_ = kNever;
 };

@@ -65,6 +65,7 @@ uint64_t run(std::string name, std::vector<ProtocolSpec> protocols, uint64_t see
     name.resize(colon);
     for (ProtocolSpec& protocol : protocols) protocol.checks.clear();
   }
+  for (ProtocolSpec& protocol : protocols) protocol.has_no_globals = true;  // as in `seedbed`
   std::stringstream text;
   name.at(name.find('/')) = '.';
   text << std::ifstream("tests/budget/scenarios/" + name + ".textproto").rdbuf();

@@ -89,8 +89,8 @@ TEST(Mistakes, ThatTakeTheProgramAlongAreExplained) {
 TEST(Mistakes, StateThatOutlivesARunIsNoticedByASingleOne) {
   const Shell shell;
   const Ran ran = shell.run(run_line(shell, "global"));
-  EXPECT_EQ(ran.code, 1) << ran.out;
-  EXPECT_NE(ran.out.find("a static"), std::string::npos) << ran.out;
+  EXPECT_EQ(ran.code, 6) << ran.out;
+  EXPECT_NE(ran.out.find("the global `seen`"), std::string::npos) << ran.out;
 }
 
 TEST(Mistakes, WhatIsPrintedInARunStaysOutOfTheResults) {

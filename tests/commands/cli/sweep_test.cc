@@ -126,7 +126,7 @@ TEST(CompareSweep, RefusesBadInputBeforeTheFirstRunAndKeepsTheOldPlot) {
     EXPECT_EQ(ran.code, 4) << arguments;
     EXPECT_TRUE(is_one_error(ran.err, error));
   }
-  EXPECT_NE(shell.run(command + "--plot old.svg").code, 0);
+  EXPECT_EQ(shell.run(command + "--plot old.svg --seeds 0").code, 4);
   EXPECT_EQ(shell.read("old.svg"), "old");
   EXPECT_EQ(shell.run("ls").out, "bin\nold.svg\n");
 }

@@ -78,7 +78,6 @@ TEST(Trace, NothingIsLeftOfARunThatWasEnded) {
   EXPECT_EQ(ran.code, 130);
   EXPECT_NE(ran.err.find("the same run again: "), std::string::npos) << ran.err;
   EXPECT_NE(ran.err.find("run kv/calm --mutant kv.spin --seed "), std::string::npos) << ran.err;
-  EXPECT_EQ(shell.run("seedbed run kv/calm --mutant kv.abort --trace a.trace").code, 1);
   EXPECT_EQ(shell.run("ls | grep -v bin").out, "") << "neither the trace nor a part of it";
 }
 

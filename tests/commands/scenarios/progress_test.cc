@@ -87,9 +87,11 @@ TEST_F(Progress, AStatedDeadlineForClientsIsBindingAndNamed) {
   EXPECT_TRUE(says(result, "still advancing when limits.finish_ms = 10000 ended"));
 }
 
-TEST_F(Progress, AProtocolThatDoesNotAskForItKeepsTheDefaultDeadline) {
+TEST_F(Progress, WithAStatedBoundAProtocolThatDoesNotAskForItKeepsTheDefaultDeadline) {
   std::ranges::find(protocols, "saga", &ProtocolSpec::name)->ends_by_progress = false;
-  const RunResult result = run(shipped("saga/calm", {"disk.sync_mean_us=60000"}));
+  expect_pass(shipped("saga/calm", {"disk.sync_mean_us=60000"}));
+  const RunResult result =
+      run(shipped("saga/calm", {"disk.sync_mean_us=60000", "limits.progress_ms=10000"}));
   EXPECT_EQ(result.verdict, Verdict::kLiveness);
   EXPECT_EQ(result.run_end, RunEnd::kTimeLimit);
 }
@@ -248,7 +250,8 @@ TEST_F(Progress, ACartStaysStaleWhileTimeoutsSendReadsToFallbacks) {
 
 TEST_F(Progress, AClientThatOutwaitsTheBoundIsExcusedOnlyWithFaults) {
   const RunResult result =
-      run(shipped("two_phase_commit/comebacks", {"clients=12", "options.request_timeout_ms=26488"}),
+      run(shipped("two_phase_commit/comebacks",
+                  {"clients=12", "options.request_timeout_ms=26488", "limits.progress_ms=10000"}),
           409954959);
   EXPECT_TRUE(says(result, "options.request_timeout_ms is 26488, but must be below 10000"));
   EXPECT_EQ(run(shipped("two_phase_commit/no_timeouts",
@@ -257,12 +260,14 @@ TEST_F(Progress, AClientThatOutwaitsTheBoundIsExcusedOnlyWithFaults) {
             Verdict::kLiveness);
 }
 
-TEST_F(Progress, DriftingClocksKeepTheDeadlinesFromWhichTheirBoundFollows) {
+TEST_F(Progress, DriftingClocksKeepTheDeadlinesOnlyWithAStatedBound) {
   Scenario scenario = parse(
       "protocol: 'cockroach' clients: 1 network { latency_mean_us: 15000 } "
       "faults { end_ms: 1000 } workload { kind: 'bank' operations: 200 }");
   expect_pass(scenario);
   set_field(scenario, "clocks.max_drift_ppm=100");
+  expect_pass(scenario);
+  set_field(scenario, "limits.progress_ms=10000");
   EXPECT_TRUE(says(run(scenario), "still advancing when limits.finish_ms = 10000"));
 }
 

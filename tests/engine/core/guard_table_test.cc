@@ -170,7 +170,10 @@ const std::set<std::string>& with_own_answers() {
                                             "mtx_timedlock",
                                             "sem_wait",
                                             "sem_timedwait",
-                                            "sem_clockwait"};
+                                            "sem_clockwait",
+                                            "pthread_mutex_unlock",
+                                            "pthread_once",
+                                            "__assert_fail"};
   return kNames;
 }
 

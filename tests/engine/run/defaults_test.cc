@@ -47,6 +47,7 @@ std::string text_of(const Message& message, const FieldDescriptor& field) {
       return fmt::to_string(reflection->GetInt32(message, &field));
     case FieldDescriptor::CPPTYPE_INT64:
       return fmt::to_string(reflection->GetInt64(message, &field));
+    case FieldDescriptor::CPPTYPE_BOOL: return fmt::to_string(reflection->GetBool(message, &field));
     default: return reflection->GetString(message, &field);
   }
 }

@@ -172,8 +172,9 @@ TEST(Samples, AreTheOnlyPartOfThePromiseThatChangesARun) {
   EXPECT_EQ(run_store("availability { latency_ms: 100 }").trace_hash, run_store("").trace_hash);
 }
 
-TEST(Samples, NeedAStatedLatency) {
-  EXPECT_THROW(run_store("availability { samples: 10 }"), ConfigError);
+TEST(Samples, NeedNoStatedLatencyButNoneOfZero) {
+  EXPECT_EQ(run_store("availability { samples: 10 }").verdict, Verdict::kPass);
+  EXPECT_THROW(run_store("availability { samples: 10 latency_ms: 0 }"), ConfigError);
 }
 
 constexpr const char* kConcurrentPromise =

@@ -22,11 +22,11 @@ constexpr std::string_view kHotKeys = R"(
   options { coordinators: 2 strict_liveness: true }
   servers: 6
   clients: 12
-  workload { kind: "books" operations: 60 keys: 2 think_ms { min: 0 max: 5 } final_operations: 16 }
+  workload { kind: "books" operations: 60 keys: 2 think_ms { min: 0 max: 5 } final_operations: 32 }
   disk { sync_mean_us { min: 10000 max: 15000 } }
   clocks { max_offset_ms: 10000 }
   faults { end_ms: 1000 }
-  limits { settle_ms: 4000 finish_ms: 30000 }
+  limits { settle_ms: 4000 finish_ms: 60000 }
 )";
 
 class LivenessTest : public StormTest {

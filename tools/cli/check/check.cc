@@ -44,7 +44,7 @@ int check_trace(const HistoryFile& file, const CheckArguments& arguments, const 
     if (arguments.options.html) json["page"] = *arguments.options.html;
     fmt::print("{}", dump(json));
   } else if (arguments.options.is_one_of_several) {
-    print_line_of_file(to_string(result.verdict), file.name(), result.reason, context);
+    print_line_of_file(verdict_name(result), file.name(), result.reason, context);
   } else {
     EventLog log(*recorded.scenario.protocol);
     reader.rewind();

@@ -74,7 +74,7 @@ Json result_json(const RunResult& result, std::string_view revision) {
                   {"seed", result.seed},
                   {"mutant", result.mutant},
                   {"revision", revision},
-                  {"verdict", to_string(result.verdict)},
+                  {"verdict", verdict_name(result)},
                   {"reason", result.reason},
                   {"check", result.reason_check},
                   {"trace_hash", hash_text(result.trace_hash)},

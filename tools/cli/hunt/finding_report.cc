@@ -28,7 +28,7 @@ std::string report_of_finding(const Hunt& hunt, const CampaignFinding& finding,
                              : Reproducer{resolve(scenario, finding.seed), finding.seed},
                          is_recorded, finding.check, context);
     ReportInput input = whole.input();
-    if (to_string(input.result.verdict) != finding.verdict) return;
+    if (verdict_name(input.result) != finding.verdict) return;
     const std::unique_ptr<ShownRun> small =
         is_recorded ? small_run_of(whole.reproducer(), input.result, context)
                     : small_run_of(scenario, input.result, context);

@@ -29,6 +29,8 @@ constexpr std::string_view kVerdictCase = "verdict of the hunt";
 std::string case_of(const CampaignFinding& finding) {
   if (classify(finding) == SearchOutcome::kNondeterminism) return std::string(kDeterministic);
   if (classify(finding) == SearchOutcome::kInconclusive) return std::string(kConclusive);
+  const std::optional<Ending> ending = ending_named(finding.verdict);
+  if (ending == Ending::kCrash || ending == Ending::kHang) return std::string(kEnds);
   return finding.check.empty() ? std::string(kEnds) : finding.check;
 }
 

@@ -8,9 +8,9 @@
 
 #include "sim/child/child.h"
 #include "sim/child/command.h"
+#include "sim/core/crash/last_words.h"
 #include "sim/core/hash.h"
 #include "sim/driver/load/program_files.h"
-#include "sim/explore/last_words.h"
 #include "sim/explore/reproducer/replay/limit_endings.h"
 #include "sim/explore/twice.h"
 #include "sim/guest/run_state.h"

@@ -162,7 +162,7 @@ Json explanation_json(const FailingRun& run, const FailureAnalysis& explanation,
   Json json{{"scenario", result.scenario},
             {"seed", result.seed},
             {"mutant", result.mutant},
-            {"verdict", to_string(result.verdict)},
+            {"verdict", verdict_name(result)},
             {"check", result.reason_check},
             {"message", result.reason},
             {"summary", account.summary},
@@ -197,7 +197,7 @@ Json explanation_json(const FailingRun& run, const FailureAnalysis& explanation,
 int say_only(const std::string& sentence, const FailingRun& run, const FailureAnalysis& diagnosis,
              bool json) {
   Page page;
-  page.line(fmt::format("{}  {}", headline(run.result.verdict), plain(run_name(run.result))));
+  page.line(fmt::format("{}  {}", headline(run.result), plain(run_name(run.result))));
   page.paragraph(2, sentence);
   fmt::print("{}",
              json ? dump(explanation_json(run, diagnosis, {.summary = {sentence}})) : page.take());

@@ -142,7 +142,7 @@ Json row_json(const RegressRow& row) {
             {"outcome", outcome(row)},
             {"what", result.what},
             {"stale_lines", result.stale_lines},
-            {"verdict", to_string(result.run.verdict)},
+            {"verdict", verdict_name(result.run)},
             {"checks", std::move(checks)},
             {"drawn", result.run.drawn},
             {"ok", result.ok},

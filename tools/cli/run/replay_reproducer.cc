@@ -77,7 +77,7 @@ std::string remarks_on_replay(const Reproducer& reproducer, const RunResult& res
   std::string text = stale_text(reproducer.scenario, result);
   if (const std::string remark = remark_on_scenario(reproducer, context.driver()); !remark.empty())
     text += labelled_lines("changed", {remark});
-  if (to_string(result.verdict) != reproducer.verdict)
+  if (verdict_name(result) != reproducer.verdict)
     text += fmt::format("  recorded    {} {}\n", reproducer.verdict, reproducer.check);
   if (!found)
     return text + labelled_lines("replay", {remark_on_built_in(reproducer, result, context)});

@@ -102,6 +102,11 @@ Executed execute(const RunArguments& arguments, const Selection& selection, uint
   }
   executed.wall = std::chrono::steady_clock::now() - begin;
   progress.clear();
+  if (arguments.json && has_crashed(executed.result)) {
+    fmt::print(stderr, "{}: error: the code under test {}: {}\n", context.program.name,
+               executed.result.run_end == RunEnd::kHung ? "hangs" : "crashed",
+               executed.result.reason);
+  }
   warn_of_futile_faults(executed.result, selection.scenario);
   observers.finish();
   executed.repeated = arguments.twice ||

@@ -19,6 +19,9 @@ namespace {
 
 std::string size_text(const Reproducer& reproducer) {
   const Size size = size_of(reproducer);
+  // The samples of `availability` are no part of the plan, but the remaining clients take them.
+  if (size.operations == 0 && reproducer.scenario.data.availability().samples() > 0)
+    return count_text(size.servers, "server") + ", and only the samples of the latency";
   return fmt::format("{}, {}, {}", count_text(size.servers, "server"),
                      count_text(size.clients, "client"), count_text(size.operations, "operation"));
 }

@@ -25,7 +25,7 @@ std::string report_of_replay(const Reproducer& reproducer, std::string_view orig
   const ShownRun run(reproducer, /*has_script=*/true, "", context);
   const RunResult& result = run.input().result;
   std::string text = fmt::format(
-      "{}  {}  {}\n\n{}", headline(result.verdict), plain(result.scenario), origin,
+      "{}  {}  {}\n\n{}", headline(result), plain(result.scenario), origin,
       render_brief(run.input(), kLinesOfTestReport, {.colour = context.terminal.colour}));
   text.pop_back();
   return text;

@@ -60,7 +60,7 @@ std::optional<RunResult> result_if_failed(TraceReader& reader,
 }
 
 void add_findings(ExportedRun& run, const RunResult& result) {
-  run.verdict = plain(fmt::format("{}{}{}: {}", to_string(result.verdict),
+  run.verdict = plain(fmt::format("{}{}{}: {}", verdict_name(result),
                                   result.reason_check.empty() ? "" : " of ", result.reason_check,
                                   result.reason));
   for (const CheckResult& check : result.checks) {

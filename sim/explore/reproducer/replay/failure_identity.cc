@@ -52,7 +52,7 @@ std::string to_string(const FailureIdentity& identity) {
 }
 
 const Diagnosis* diagnosis_of_recorded_check(const RunResult& run, const Reproducer& reproducer) {
-  if (run.reason_check == reproducer.check && to_string(run.verdict) == reproducer.verdict)
+  if (run.reason_check == reproducer.check && verdict_name(run) == reproducer.verdict)
     return &run.diagnosis;
   for (const CheckResult& check : run.checks) {
     if (check.name == reproducer.check && to_string(check.status) == reproducer.verdict)

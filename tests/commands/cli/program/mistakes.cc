@@ -13,6 +13,9 @@
 #include "sim/check/replicas/progress.h"
 #include "tools/cli/cli.h"
 
+// Variables in Seedbed's namespace count as its own, and are not named.
+std::vector<uint64_t> seen;
+
 namespace seedbed {
 namespace {
 
@@ -127,7 +130,6 @@ void catches_all(Env& env) {
 }
 
 void keeps_what_a_run_made(Env& env) {
-  static std::vector<uint64_t> seen;
   seen.push_back(env.random(Site("mistakes.seen", ChoiceClass::kAmbient), 9));
   env.sleep(std::chrono::microseconds(seen.size()));
 }

@@ -159,5 +159,48 @@ TEST_F(ProgressTest, SaysNothingOfARunThatNeverHealed) {
   EXPECT_EQ(finish(), CheckStatus::kInconclusive);
 }
 
+// The faults end at the start. c4 asks at once, and gets its answer after `wait`. Meanwhile c5 gets
+// an answer after every `period`, to a request that it made just before or, once, at the start.
+CheckResult waiting_behind_another(Duration wait, Duration period, Duration patience) {
+  ProgressChecker checker("Progress", {kClient, NodeId{5}}, 10s, patience);
+  uint64_t index = 0;
+  const auto at = [&](Duration time, EventKind kind, uint32_t node, uint64_t id) {
+    checker.on_event({.index = EventIndex{++index},
+                      .time = kStart + time,
+                      .kind = kind,
+                      .node = NodeId{node},
+                      .id = id,
+                      .value = static_cast<uint64_t>(Outcome::kOk),
+                      .name = "get"});
+  };
+  at(0s, EventKind::kHeal, 0, 0);
+  at(0s, EventKind::kInvoke, 4, 1);
+  uint64_t id = 2;
+  for (Duration asked = 0s; asked + period < wait; asked += period, ++id) {
+    at(asked, EventKind::kInvoke, 5, id);
+    at(asked + period, EventKind::kReturn, 5, id);
+  }
+  at(wait, EventKind::kReturn, 4, 1);
+  checker.finish();
+  return checker.result();
+}
+
+TEST(ProgressInAQueue, HoldsWhileOthersAreAnswered) {
+  EXPECT_EQ(waiting_behind_another(40s, 9s, 10s).status, CheckStatus::kPass);
+  EXPECT_EQ(waiting_behind_another(40s, 9s, 0s).status, CheckStatus::kLiveness);
+}
+
+TEST(ProgressInAQueue, FailsWhenLaterRequestsKeepOvertaking) {
+  EXPECT_EQ(waiting_behind_another(9s, 100ms, 10s).status, CheckStatus::kPass);
+  EXPECT_TRUE(waiting_behind_another(11s, 100ms, 10s)
+                  .message.ends_with("while 108 later requests overtook it"));
+}
+
+TEST(ProgressInAQueue, FailsWhenTheQueueStandsStillForLongerThanThePatience) {
+  EXPECT_EQ(waiting_behind_another(40s, 15s, 16s).status, CheckStatus::kPass);
+  EXPECT_TRUE(waiting_behind_another(40s, 15s, 14s)
+                  .message.ends_with("and no client was answered for 15.000 s"));
+}
+
 }  // namespace
 }  // namespace seedbed

@@ -128,7 +128,7 @@ int replay_under_gdb(const DebuggedRun& run, EventIndex target) {
   const RunResult result =
       Runner().run(run.recorded.scenario, run.recorded.seed, run.options(trap));
   fmt::print("The run has ended after {}: {}{}{}\n", count_text(result.events, "event"),
-             to_string(result.verdict), result.reason.empty() ? "" : ": ", plain(result.reason));
+             verdict_name(result), result.reason.empty() ? "" : ": ", plain(result.reason));
   return kExitExpected;
 }
 

@@ -21,8 +21,8 @@
 
 #include "sim/child/command.h"
 #include "sim/core/check.h"
+#include "sim/core/crash/last_words.h"
 #include "sim/core/strings.h"
-#include "sim/explore/last_words.h"
 #include "tools/cli/common/exit_code.h"
 
 namespace seedbed {

@@ -5,6 +5,7 @@
 //
 // Code under test may access invalid memory, call exit() or never yield. The signal handler gets
 // the diagnostic from last_words(). For a task that never yields, TurnWatch raises the signal.
+// Most crashes within a run are trapped, and only end that run (crash_trap.h).
 #pragma once
 
 #include <signal.h>
@@ -22,8 +23,9 @@ std::string_view last_words(int signal, const siginfo_t& info);
 // then let the signal end the process. If memory has run out, it exits with kOutOfMemoryStatus.
 void leave_last_words();
 
-// A watchdog that raises SIGXCPU when a task uses `patience` of processor time without yielding.
-// The caller must handle the signal on an alternate stack. Only one instance may exist at a time.
+// A watchdog for a task that uses `patience` of processor time without yielding. It ends the run if
+// crashes are trapped. Otherwise it raises SIGXCPU, which the caller must handle on an alternate
+// stack. Only one instance may exist at a time.
 class TurnWatch {
  public:
   explicit TurnWatch(std::chrono::seconds patience = kPatience);
