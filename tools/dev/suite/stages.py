@@ -60,7 +60,7 @@ def run_in_other_worlds(results: Results) -> bool:
     builds.build_release(["seedbed"], results)
     check = checks.Check("correct systems on other networks, disks and loads",
                          ["env", f"SEEDBED={builds.folder_of('release')}/bin/seedbed",
-                          "tools/dev/other_worlds", "--draws=3000", "--first=100001"])
+                          "tools/dev/other_worlds", "--draws=3000", "--first=300001"])
     checks.run_checks("3,000 runs in other worlds", [check], results)
     return True
 
