@@ -40,6 +40,9 @@ consumer_test(CompilesTheExamplesOfTheSecondRelease LABELS slow full
 consumer_test(BuildsAgainstTheInstalledPackage LABELS slow
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/installed ${prefix} ${place}/installed ${programs}
   PROPERTIES FIXTURES_REQUIRED installed_package)
+consumer_test(FindsTheBugOfTheProtocolTemplate LABELS slow
+  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/template ${prefix} ${place}/template
+  PROPERTIES FIXTURES_REQUIRED installed_package)
 consumer_test(BuildsFurtherProjectsAgainstTheInstalledPackage LABELS slow full
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/installed ${prefix} ${place}/installed
     ${CMAKE_CURRENT_SOURCE_DIR}/project ${CMAKE_CURRENT_SOURCE_DIR}/trips

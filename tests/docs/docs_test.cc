@@ -132,10 +132,20 @@ INSTANTIATE_TEST_SUITE_P(Of, Commands, ::testing::ValuesIn(pages_with_commands()
 
 TEST(Pages, TheProtocolOfOnesOwnIsTheOneThatIsBuilt) {
   const std::string page = read(kRoot / "docs/guide/your_own_protocol.md");
-  for (const std::string& problem :
-       code_problems(page, {read(kRoot / "tests/consumer/register/register.cc")})) {
+  const size_t second_part = page.find("## A replicated register");
+  for (const std::string& problem : code_problems(
+           page.substr(second_part), {read(kRoot / "tests/consumer/register/register.cc")})) {
     ADD_FAILURE() << problem;
   }
+  // The template is copied for users, so it has no marks.
+  const auto unspaced = [](std::string text) {
+    std::erase(text, ' ');
+    return text;
+  };
+  const std::string code = unspaced(read(kRoot / "nodes/cpp/protocol/lease.cc") +
+                                    read(kRoot / "nodes/cpp/protocol/lease_test.cc"));
+  for (const std::string& block : code_blocks(page.substr(0, second_part), "cpp"))
+    EXPECT_NE(code.find(unspaced(block)), std::string::npos) << block;
 }
 
 TEST(Guide, ALineThatIsNotPrintedIsFound) {

@@ -6,6 +6,7 @@
 #include <tuple>
 #include <vector>
 
+// ---
 #include "protocols/parts/calls/quorum.h"
 #include "protocols/parts/machine/durable_machine.h"
 #include "register.pb.h"
@@ -16,6 +17,7 @@
 using namespace seedbed;
 using quorum::Offer;
 using quorum::Version;
+// ---
 
 // ---
 bool is_newer(const Version& a, const Version& b) {

@@ -99,6 +99,17 @@ std::vector<std::string> next_commands(const Project& project, const std::string
   return commands;
 }
 
+// A protocol links Seedbed's libraries. An installation has them, and a clone can build them.
+std::string configure_command(const fs::path& root) {
+  const std::string command = "cmake -S . -B build ";
+  if (fs::exists(root / "CMakePresets.json"))
+    return command + "-DSEEDBED_SOURCE=" + shell_word(root.string());
+  const fs::path prefix = root.parent_path().parent_path();
+  if (fs::exists(prefix / "include/seedbed"))
+    return command + "-DCMAKE_PREFIX_PATH=" + shell_word(prefix.string());
+  return command + "-DSEEDBED_SOURCE=/path/to/a/clone/of/seedbed";
+}
+
 // Copies the instructions for coding agents to where such agents look for skills.
 int copy_skill(const fs::path& root, const fs::path& project) {
   const fs::path skills = project / ".agents/skills";
@@ -124,19 +135,23 @@ int create_project(const InitArguments& arguments, const Context& context) {
   const fs::path root = data_root(context);
   if (arguments.template_name == "skill") return copy_skill(root, arguments.folder);
   const Projects projects = projects_below(root);
+  const bool is_protocol = arguments.template_name == "protocol";
   const std::string language =
-      chosen_language(projects, arguments.template_name ? arguments.language.value_or("python")
-                                                        : arguments.language);
+      chosen_language(projects, arguments.template_name
+                                    ? arguments.language.value_or(is_protocol ? "cpp" : "python")
+                                    : arguments.language);
   const fs::path folder = root / "nodes" / language;
   const std::string name = arguments.template_name.value_or("project");
-  if (arguments.template_name && ((name != "application" && name != "server" && name != "store") ||
-                                  !fs::is_directory(folder / name))) {
+  if (arguments.template_name &&
+      ((name != "application" && name != "server" && name != "store" && !is_protocol) ||
+       !fs::is_directory(folder / name))) {
     throw ConfigError(
         "the templates are 'application' in Python, 'server' in Python, Go and Java, 'store' "
-        "in Python, Go and Rust, and 'skill'");
+        "in Python, Go and Rust, 'protocol' in C++, and 'skill'");
   }
   Project project;
   learn::read_message(folder / (name + ".textproto"), &project);
+  if (is_protocol) project.set_test(configure_command(root) + " && " + project.test());
   const ProjectFiles files = read_project(folder / name, project);
   write_project(files, arguments.folder);
 
@@ -174,6 +189,7 @@ void add_init(CLI::App& app, const Context& context, Command* chosen) {
                "  seedbed init --lang python\n"
                "  seedbed init --lang go bank\n"
                "  seedbed init --template application wallet\n"
+               "  seedbed init --template protocol mine\n"
                "  seedbed init --template skill");
   verb.add_option("FOLDER", arguments->folder,
                   "Where the project goes; no file there is replaced [the current folder]");
@@ -181,7 +197,8 @@ void add_init(CLI::App& app, const Context& context, Command* chosen) {
       ->type_name("LANGUAGE");
   verb.add_option("--template", arguments->template_name,
                   "application: a service with a database and a Compose file; server: a server "
-                  "with its adapter; store: an embedded store with its adapter; skill: only the "
+                  "with its adapter; store: an embedded store with its adapter; protocol: a "
+                  "protocol in C++ that runs inside the simulator; skill: only the "
                   "instructions for coding agents, in .agents/skills")
       ->type_name("NAME");
   verb.callback([=, &context] {

@@ -24,6 +24,7 @@ MAX_SOURCES_PER_UNIT = 32
 MIN_SOURCES_PER_UNIT = 8  # a smaller unit is not worth a processor of its own
 COMMON_FLAGS = ["-std=c++20", "-Wall", "-Wextra", "-Wno-missing-field-initializers"]
 LIBRAFT = "docs/examples/libraft"  # a project whose includes are rooted in its own folder
+TEMPLATE = "nodes/cpp/protocol"  # another one
 ANONYMOUS_NAMESPACE = re.compile(r"^namespace \{$(.*?)^\}  // namespace$", re.M | re.S)
 # In formatted code, a declaration at namespace scope begins in the first column.
 DECLARED_NAME = re.compile(
@@ -118,7 +119,8 @@ class Linter:
                 [self.command, "--quiet", "--header-filter=.*", f"--line-filter={line_filter}"]
                 + [str(unit), "--", *COMMON_FLAGS, *flags, f"-I{root}", f"-I{root}/nodes/cpp"]
                 + [f"-isystem{self.build}/generated"]
-                + [f"-I{root}/{LIBRAFT}", f"-isystem{self.build}/generated/{LIBRAFT}"],
+                + [f"-I{root}/{LIBRAFT}", f"-isystem{self.build}/generated/{LIBRAFT}"]
+                + [f"-I{root}/{TEMPLATE}", f"-isystem{self.build}/generated/{TEMPLATE}"],
                 stdout=subprocess.PIPE,
                 stderr=subprocess.STDOUT,
                 text=True,
