@@ -47,6 +47,10 @@ const std::vector<Exception>& exceptions() {
       {"tests/tidy/rules_test.cc", "machine-path", "shows the rule what it forbids"},
       {"tests/tidy/word_rules.cc", "todo", "is the rule"},
       {"tests/tidy/word_rules.cc", "machine-path", "is the rule"},
+      {"tests/budget/costs.json", "columns", "is written by compare --save-costs"},
+      {"tests/budget/costs.json", "file-length", "is written by compare --save-costs"},
+      {"tests/commands/ordinary/habits.cc", "banned-word", "uses std::regex as users do"},
+      {"tools/cli/run/cost_file.cc", "sentence-search", "drops the code before a parser's message"},
       {"web/package-lock.json", "columns", "is written by npm"},
   };
   return kExceptions;

@@ -17,7 +17,7 @@ namespace seedbed {
 namespace {
 
 constexpr size_t kMomentsOfGroup = 8;
-constexpr size_t kMaxMoments = 96;
+constexpr size_t kMaxRiskyMoments = 96;
 
 // A shorter value would occur by chance. Of a long one, a history keeps only the beginning.
 bool holds_value(const guest::UnsyncedChange& change, std::string_view value) {
@@ -134,7 +134,7 @@ std::vector<explore::RiskyMoment> RiskSurvey::moments() const {
   std::vector<explore::RiskyMoment> ordered;
   std::set<int64_t> times;
   for (const auto& [turn, moment] : by_turn) {
-    if (ordered.size() < kMaxMoments && times.insert(moment->time_ns()).second)
+    if (ordered.size() < kMaxRiskyMoments && times.insert(moment->time_ns()).second)
       ordered.push_back(*moment);
   }
   return ordered;

@@ -12,6 +12,7 @@
 #include "tools/cli/common/json.h"
 #include "tools/cli/common/selection.h"
 #include "tools/cli/common/verb.h"
+#include "tools/cli/run/compare_costs.h"
 #include "tools/cli/run/compare_sweep.h"
 #include "tools/cli/run/compare_tables.h"
 
@@ -19,10 +20,9 @@ namespace seedbed {
 namespace {
 
 int compare(const CompareArguments& arguments, const Context& context) {
-  const SeedRange seeds = parse_seeds(arguments.seeds);
-  if (seeds.count == 0) {
-    throw ConfigError(fmt::format("--seeds {}: an empty range", arguments.seeds));
-  }
+  if (arguments.save_costs || arguments.check_costs) return compare_costs(arguments, context);
+  if (arguments.scenarios.empty()) throw ConfigError("SCENARIO is required");
+  const SeedRange seeds = seeds_to_compare(arguments.seeds.value_or("100"));
   if (!arguments.sweeps.empty() || !arguments.measures.empty() || arguments.plot) {
     return compare_sweep(arguments, seeds, context);
   }
@@ -55,7 +55,33 @@ int compare(const CompareArguments& arguments, const Context& context) {
   return interrupted() ? kExitInterrupted : kExitExpected;
 }
 
+void add_cost_options(CLI::App& verb, CompareArguments& arguments) {
+  start_group(verb, "Costs");
+  CLI::Option* const save =
+      verb.add_option("--save-costs", arguments.save_costs,
+                      "Write a table of messages, bytes, syncs, latency, idle traffic and stored "
+                      "bytes. Without SCENARIO, renew that table")
+          ->type_name("FILE");
+  CLI::Option* const check =
+      verb.add_option("--check-costs", arguments.check_costs,
+                      "Run the scenarios and seeds of that table, and fail if a cost has risen")
+          ->type_name("FILE")
+          ->excludes(save);
+  verb.add_option("--tolerance", arguments.tolerance_percent,
+                  "By how many percent a cost may rise, beyond what other seeds would do [10]")
+      ->type_name("PERCENT")
+      ->needs(check);
+  for (const char* const other : {"--sweep", "--measure", "--plot"})
+    verb.get_option(other)->excludes(save)->excludes(check);
+}
+
 }  // namespace
+
+SeedRange seeds_to_compare(const std::string& text) {
+  const SeedRange seeds = parse_seeds(text);
+  if (seeds.count == 0) throw ConfigError(fmt::format("--seeds {}: an empty range", text));
+  return seeds;
+}
 
 void add_compare(CLI::App& app, const Context& context, Command* chosen) {
   auto arguments = std::make_shared<CompareArguments>();
@@ -65,12 +91,14 @@ void add_compare(CLI::App& app, const Context& context, Command* chosen) {
                "  seedbed compare two_phase_commit/coordinator_lost "
                "two_phase_commit/coordinator_group_lost --seeds 1..500\n"
                "  seedbed compare raft/calm --sweep network.latency_mean_us=1ms..9ms:2ms \\\n"
-               "    --sweep servers=3,5 --measure p99:put --measure messages --plot raft.svg");
+               "    --sweep servers=3,5 --measure p99:put --measure messages --plot raft.svg\n"
+               "  seedbed compare raft/calm raft/crashes --save-costs costs.json\n"
+               "  seedbed compare --check-costs costs.json");
   verb.add_option("SCENARIO", arguments->scenarios,
-                  "Scenario files, or names from `seedbed list scenarios`")
-      ->required();
+                  "Scenario files, or names from `seedbed list scenarios`");
   start_group(verb, "Measurement");
-  verb.add_option("--seeds", arguments->seeds, "Run the seeds 1 to N, or A to B [100]")
+  verb.add_option("--seeds", arguments->seeds,
+                  "Run the seeds 1 to N, or A to B [100; for costs, 20]")
       ->type_name("N|A..B");
   verb.add_option("--sweep", arguments->sweeps,
                   fmt::format("Vary a field of the scenario over a list (servers=3,5,7) or a range "
@@ -105,6 +133,7 @@ void add_compare(CLI::App& app, const Context& context, Command* chosen) {
                   "The label of the x axis [the field of the first sweep]")
       ->type_name("TEXT")
       ->needs(plot);
+  add_cost_options(verb, *arguments);
   verb.callback(
       [=, &context] { *chosen = [=, &context] { return compare(*arguments, context); }; });
 }
