@@ -93,15 +93,11 @@ RunResult Runner::run(const Scenario& scenario, uint64_t seed, const RunOptions&
     decide(result, minimum_ok(resolved));
   }
   if (!may_change_globals(resolved)) return result;
-  // The guard refuses a call in a static's initialiser only once, and that is no left state.
-  if (result.run_end != RunEnd::kRefused) {
-    if (options.script != nullptr || options.enough || !options.more_faults.faults.empty())
-      rehearsal.reset();
-    RunOptions unwatched = options;
-    unwatched.watchers.clear();
-    withdraw_if_globals_matter(result, rehearsal,
-                               [&] { return run_inside(resolved, seed, unwatched); });
-  }
+  if (options.script != nullptr || options.enough || !options.more_faults.faults.empty())
+    rehearsal.reset();
+  RunOptions unwatched = options;
+  unwatched.watchers.clear();
+  withdraw_if_globals_matter(result, rehearsal, [&] { return run_inside(resolved, seed, unwatched); });
   note_changed_globals(result);
   return result;
 }

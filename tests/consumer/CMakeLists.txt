@@ -46,7 +46,7 @@ consumer_test(FindsTheBugOfTheProtocolTemplate LABELS slow
 consumer_test(BuildsFurtherProjectsAgainstTheInstalledPackage LABELS slow full
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/installed ${prefix} ${place}/installed
     ${CMAKE_CURRENT_SOURCE_DIR}/project ${CMAKE_CURRENT_SOURCE_DIR}/trips
-    ${CMAKE_CURRENT_SOURCE_DIR}/gateway
+    ${CMAKE_CURRENT_SOURCE_DIR}/gateway ${CMAKE_CURRENT_SOURCE_DIR}/lease
   PROPERTIES FIXTURES_REQUIRED installed_package)
 consumer_test(BuildsFromSourceWhatItLinks LABELS slow full
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/from_source ${place}/from_source ${programs})

@@ -37,6 +37,7 @@ const std::vector<Exception>& exceptions() {
       {"docs/examples/libraft/", "rooted-include", "is the root of a project of its own"},
       {"tests/commands/libraft/", "rooted-include", "includes the headers of that project"},
       {"tests/consumer/gateway/", "rooted-include", "is the root of a project of its own"},
+      {"tests/consumer/lease/", "rooted-include", "is the root of a project of its own"},
       {"tests/consumer/project/", "rooted-include", "is the root of a project of its own"},
       {"tests/consumer/register/", "rooted-include", "is the root of a project of its own"},
       {"tests/released/", "columns", "is kept as users wrote it"},

@@ -6,6 +6,7 @@
 #include "sim/core/hash.h"
 #include "sim/run/branch/program_brancher.h"
 #include "sim/run/native/globals.h"
+#include "sim/run/native/left_state.h"
 #include "sim/run/native/run_memory.h"
 #include "sim/run/plan/subject.h"
 #include "sim/run/simulation.h"
@@ -44,8 +45,18 @@ Brancher::~Brancher() = default;
 
 RunResult Brancher::run(const std::shared_ptr<const Trunk>& trunk,
                         const std::vector<run::Branch>& branches, const BranchOptions& options) {
-  if (!subject_of(trunk->scenario).has_processes) return run_in_arena(trunk, branches, options);
-  return programs_->run(trunk, branches, options);
+  if (subject_of(trunk->scenario).has_processes) return programs_->run(trunk, branches, options);
+  RunResult result = run_in_arena(trunk, branches, options);
+  if (!may_change_globals(trunk->scenario)) return result;
+  // This function runs in a child process, where the snapshots do not fit the globals any more.
+  withdraw_if_globals_matter(result, std::nullopt, [&] {
+    by_key_.clear();
+    snapshots_.clear();
+    bytes_ = 0;
+    return run_in_arena(trunk, branches, options);
+  });
+  note_changed_globals(result);
+  return result;
 }
 
 std::vector<Brancher::Key> Brancher::keys_of(const Trunk& trunk,

@@ -55,6 +55,8 @@ void withdraw(RunResult& result, Verdict verdict, std::string reason) {
 
 void withdraw_if_globals_matter(RunResult& result, const std::optional<RunResult>& rehearsal,
                                 const std::function<RunResult()>& run) {
+  // The guard refuses a call in a static's initialiser only once, and that is no left state.
+  if (result.run_end == RunEnd::kRefused) return;
   Globals& globals = Globals::of_process();
   const std::string outcome = outcome_of(result);
   if (rehearsal ? outcome_of(*rehearsal) == outcome && !is_failure(result.verdict)

@@ -59,6 +59,11 @@ class Statics(Case):
             with self.subTest(habit):
                 self.assertEqual(self.hunt(PASS, habit, "--explorer branch")["failures"], [])
 
+    def test_a_guided_hunt_takes_no_left_state_for_a_violation(self):
+        hunt = self.hunt(INCONCLUSIVE, "sticky-flag", "--explorer branch")
+        self.assertEqual(hunt["verdicts"]["violation"], 0)
+        self.assertIn("global left changed: habits::has_recovered", hunt["probes"])
+
     def test_a_global_that_changes_the_timing_is_named(self):
         report = self.command(NONDETERMINISM, "run echo.textproto --mutant habits.counter")
         self.assertIn("the global `habits::requests_served`", report)
