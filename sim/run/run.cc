@@ -97,7 +97,8 @@ RunResult Runner::run(const Scenario& scenario, uint64_t seed, const RunOptions&
     rehearsal.reset();
   RunOptions unwatched = options;
   unwatched.watchers.clear();
-  withdraw_if_globals_matter(result, rehearsal, [&] { return run_inside(resolved, seed, unwatched); });
+  withdraw_if_globals_matter(result, rehearsal,
+                             [&] { return run_inside(resolved, seed, unwatched); });
   note_changed_globals(result);
   return result;
 }

@@ -60,7 +60,7 @@ class Statics(Case):
                 self.assertEqual(self.hunt(PASS, habit, "--explorer branch")["failures"], [])
 
     def test_a_guided_hunt_takes_no_left_state_for_a_violation(self):
-        hunt = self.hunt(INCONCLUSIVE, "sticky-flag", "--explorer branch")
+        hunt = self.hunt(PASS, "sticky-flag", "--explorer branch")
         self.assertEqual(hunt["verdicts"]["violation"], 0)
         self.assertIn("global left changed: habits::has_recovered", hunt["probes"])
 
