@@ -45,7 +45,8 @@ std::vector<Layer> layers_of_sim() {
       // Reads the symbols of this process, and repeats a run in a child of it.
       {"sim/run/native/",
        {"sim/core/", "sim/check/", "sim/run/"},
-       {"elfutils/", "fmt/", "sys/", "cxxabi.h", "dwarf.h", "fcntl.h", "link.h", "unistd.h"}},
+       {"elfutils/", "fmt/", "sys/", "cxxabi.h", "dlfcn.h", "dwarf.h", "fcntl.h", "link.h",
+        "unistd.h"}},
       // Protocols arrive as a ProtocolSpec, never as a header.
       {"sim/run/",
        {"sim/core/", "sim/world/", "sim/trace/", "sim/fault/", "sim/history/", "sim/check/",

@@ -22,6 +22,8 @@ bool is_foreign_name(std::string_view name) {
   constexpr std::array<std::string_view, 12> kPrefixes{
       "seedbed::", "std::",    "google::",          "absl::",      "fmt::",     "boost::",
       "testing::", "nlohmann", "descriptor_table_", "file_level_", "scc_info_", "guarded_"};
+  // The counters of sanitizers and of gcov have reserved names.
+  if (name.starts_with("__")) return name != "__tls_guard";
   const auto starts = [name](std::string_view prefix) { return name.starts_with(prefix); };
   return std::ranges::any_of(kPrefixes, starts) || name.ends_with("_default_instance_") ||
          name.ends_with("::lambda::known");  // the guard's pointers to the C library

@@ -11,6 +11,7 @@
 #include <string_view>
 
 #if !defined(__EMSCRIPTEN__)
+#include <dlfcn.h>
 #include <dwarf.h>
 #include <elfutils/libdwfl.h>
 #include <link.h>
@@ -178,6 +179,9 @@ std::vector<SourceFrame> read_frames_at(Dwarf_Addr address) {
 }
 
 std::vector<OwnVariable> read_variables() {
+  // AddressSanitizer counts a zone that nobody may read into the size of each variable. A user's
+  // program may have it although this library does not.
+  if (dlsym(RTLD_DEFAULT, "__asan_init") != nullptr) return {};
   // The first object is the executable.
   dl_phdr_info program{};
   dl_iterate_phdr(

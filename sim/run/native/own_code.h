@@ -31,7 +31,8 @@ struct OwnVariable {
   const char* symbol = nullptr;
 };
 
-// Those that can change, in the order of their addresses. Empty if the executable is stripped.
+// Those that can change, in the order of their addresses. Empty if the executable is stripped, or
+// has AddressSanitizer.
 const std::vector<OwnVariable>& own_variables();
 
 // "cache::table" for the symbol of `table` in the function `cache`, and for its guard variable.

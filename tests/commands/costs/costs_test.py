@@ -81,7 +81,8 @@ class Tables(Case):
         self.assertIn("messages per operation fell", self.check(PASS, "--set servers=5"))
 
     def test_runs_that_fail_do_not_pass_for_being_cheap(self):
-        self.assertIn("unexpected verdict", self.check(INCONCLUSIVE, "--set limits.events=500 --tolerance 10000"))
+        report = self.check(INCONCLUSIVE, "--set limits.events=500 --tolerance 10000")
+        self.assertIn("unexpected verdict", report)
 
     def test_mistakes_are_refused(self):
         self.assertIn("has no costs of raft/crashes", self.check(REFUSED, "raft/crashes"))

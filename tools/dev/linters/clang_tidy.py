@@ -120,7 +120,8 @@ class Linter:
                 + [str(unit), "--", *COMMON_FLAGS, *flags, f"-I{root}", f"-I{root}/nodes/cpp"]
                 + [f"-isystem{self.build}/generated"]
                 + [f"-I{root}/{LIBRAFT}", f"-isystem{self.build}/generated/{LIBRAFT}"]
-                + [f"-I{root}/{TEMPLATE}", f"-isystem{self.build}/generated/{TEMPLATE}"],
+                + [f"-I{root}/{TEMPLATE}", f"-isystem{self.build}/generated/{TEMPLATE}"]
+                + ['-DLEASE_COMMAND="lease"'],  # as the template's own build defines it
                 stdout=subprocess.PIPE,
                 stderr=subprocess.STDOUT,
                 text=True,
