@@ -9,8 +9,9 @@
 // the guard (sim/core/guard.h) refuses it, the first run ends as if it had been refused. A run is a
 // function of (scenario, seed, revision): the millionth gives what the first gave.
 //
-// A crash of the code under test ends only its run. Statics and globals are safe to use, and no run
-// fails because of what an earlier one has left in them (docs/reference/ordinary_cpp.md).
+// A crash of the code under test ends only its run. Statics and globals are safe to use. A failure
+// that comes from what an earlier run has left in one is not reported as a violation, within the
+// limits that docs/reference/ordinary_cpp.md states.
 #pragma once
 
 #include <functional>

@@ -14,7 +14,7 @@ namespace {
 
 constexpr size_t kFactsPerClient = 6;
 // In a queue, each other client overtakes a waiting one at most once. Servers that pick at random
-// let that happen more often, but each further round is about three times as rare.
+// let that happen more often, so the limit leaves room. It is a chosen value, not a proven bound.
 constexpr uint64_t kRoundsOfStarvation = 6;
 
 std::string seconds(Duration duration) {

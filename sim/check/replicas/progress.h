@@ -56,9 +56,11 @@ class ProgressChecker final : public Checker {
     std::vector<Fact> facts;               // what it asked after healing, and was told
     std::map<uint64_t, Time> invocations;  // after healing, not yet returned
     Time last_return{};                    // after healing
-    Time in_queue_since{};                 // the healing, its first request, or its last answer
-    uint64_t overtaken = 0;                // since then, by answers to later requests
-    Duration silence{};                    // the longest in which it asked and nobody was answered
+    // Requests that are made after this time overtake the client if they are answered first. It
+    // moves on when the client asks after a pause, or is answered what it asked before the healing.
+    Time in_queue_since{};
+    uint64_t overtaken = 0;  // how many have done so
+    Duration silence{};      // the longest time in which the client waited and nobody was answered
   };
 
   void follow_before(const TraceEvent& event);
@@ -71,7 +73,7 @@ class ProgressChecker final : public Checker {
   CheckResult finding_of_unserved(NodeId client, const Waiting& waiting) const;
 
   HashMap<NodeId, Waiting> clients_;
-  std::set<NodeId> unanswered_;  // of the clients, with all that they asked after the healing
+  std::set<NodeId> unanswered_;  // clients with no answer yet to a request made after the healing
   Duration bound_;
   Duration patience_{};
   Time last_answer_{};  // to any client; the healing, if that was later

@@ -9,7 +9,6 @@
 #include <sys/mman.h>
 #include <sys/stat.h>
 #include <unistd.h>
-#include <unwind.h>
 
 #include <algorithm>
 #include <cstdint>
@@ -17,33 +16,18 @@
 #include <map>
 #include <string>
 #include <string_view>
-#include <utility>
 #include <vector>
 
 #include "sim/core/arena/arena.h"
+#include "sim/core/call_stack.h"
 
 extern "C" int open(const char* path, int flags, ...);
 
 namespace seedbed {
 namespace {
 
-constexpr size_t kFrames = 64;
 // Taking a name apart needs stack in proportion to it, and we may be on a fiber.
 constexpr size_t kLongestMangled = 400;
-
-struct Stack {
-  std::array<const std::byte*, kFrames> frames{};
-  size_t size = 0;
-};
-
-_Unwind_Reason_Code add_frame(_Unwind_Context* context, void* argument) {
-  Stack& stack = *static_cast<Stack*>(argument);
-  if (stack.size == kFrames) return _URC_END_OF_STACK;
-  const _Unwind_Ptr address = _Unwind_GetIP(context);
-  stack.frames[stack.size++] =
-      reinterpret_cast<const std::byte*>(address);  // NOLINT(performance-no-int-to-ptr)
-  return _URC_NO_REASON;
-}
 
 // A file in memory, as long as it exists; empty if it cannot be read.
 class MappedFile {
@@ -166,9 +150,9 @@ bool is_in_logging_library(std::string_view object, std::string_view function) {
                  "boost::log::", "plog::", "loguru::", "log4cplus::", "log4cxx::", "el::base::"});
 }
 
-// `after`: where it goes on, which is behind the call.
-Frame describe(const std::byte* after) {
-  const std::byte* const call = after - 1;
+// `address` lies within the instruction that makes the call.
+Frame describe(const void* address) {
+  const auto* const call = static_cast<const std::byte*>(address);
   Dl_info info{};
   if (dladdr(call, &info) == 0 || info.dli_fname == nullptr) return {"an unknown place"};
   const std::string_view object = last_part(info.dli_fname);
@@ -187,23 +171,28 @@ Frame describe(const std::byte* after) {
                                "libasan", "libubsan", "libtsan"}) ||
       begins_with_any(frame.name, {"std::", "__gnu_cxx::", "void std::", "int std::"});
   Dl_info own{};
-  frame.of_a_shared_library = dladdr(reinterpret_cast<const void*>(&add_frame), &own) != 0 &&
+  frame.of_a_shared_library = dladdr(reinterpret_cast<const void*>(&describe), &own) != 0 &&
                               own.dli_fbase != info.dli_fbase;
   frame.of_a_logging_library = is_in_logging_library(object, frame.name);
   return frame;
 }
 
-// The innermost frame that is not one of the C or C++ library's, beginning at `from`.
+std::vector<const void*> callers() {
+  CallStack stack;
+  stack.take();
+  return stack.frames();
+}
+
+// The innermost frame that is not one of the C or C++ library's, beginning at the return address
+// `from`.
 Frame innermost(const void* from) {
-  Stack stack;
-  _Unwind_Backtrace(add_frame, &stack);
-  const auto* const begin = std::as_const(stack).frames.data();
-  const auto* const end = begin + stack.size;
-  for (const auto* at = std::find(begin, end, from); at != end; ++at) {
+  const void* const call = static_cast<const std::byte*>(from) - 1;
+  const std::vector<const void*> calls = callers();
+  for (auto at = std::ranges::find(calls, call); at != calls.end(); ++at) {
     Frame frame = describe(*at);
     if (!frame.of_a_standard_library) return frame;
   }
-  return describe(static_cast<const std::byte*>(from));
+  return describe(call);
 }
 
 }  // namespace
@@ -216,10 +205,8 @@ bool is_called_by_shared_library(const void* from) {
 bool is_called_by_logging_library() {
   const RunArena::Outside outside;
   // Never deleted, because a static's destructor may still log.
-  static auto* const known = new std::map<const std::byte*, bool>();
-  Stack stack;
-  _Unwind_Backtrace(add_frame, &stack);
-  return std::any_of(stack.frames.begin(), stack.frames.begin() + stack.size, [](auto* address) {
+  static auto* const known = new std::map<const void*, bool>();
+  return std::ranges::any_of(callers(), [](const void* address) {
     const auto [entry, is_new] = known->try_emplace(address);
     if (is_new) entry->second = describe(address).of_a_logging_library;
     return entry->second;

@@ -3,6 +3,7 @@
 // libraries is unaffected.
 #include <algorithm>
 #include <array>
+#include <bit>
 #include <cerrno>
 
 #include "sim/core/guard/guard_door.h"
@@ -16,7 +17,8 @@ bool guard_locks_linked() { return true; }
 
 namespace {
 
-// Those in the arena go with their run. Any beyond this number stay locked after a crash.
+// The mutexes that the run holds, which are unlocked if it crashes. Those in the arena go with the
+// run and are not listed. A mutex that finds the list full stays locked after a crash.
 constinit std::array<long, 32> held_mutexes{};
 constinit size_t held_count = 0;
 constinit int once_depth = 0;
@@ -29,7 +31,7 @@ struct InOnceFunction {
 };
 
 void note_lock(std::string_view function, long lock) {
-  const bool is_in_arena = static_cast<uintptr_t>(lock) - RunArena::kBase < RunArena::kBytes;
+  const bool is_in_arena = arena_state::contains(std::bit_cast<const void*>(lock));
   if (function.starts_with("pthread_mutex_") && held_count < held_mutexes.size() &&
       !(is_in_arena && arena_state::inside))
     held_mutexes[held_count++] = lock;

@@ -48,7 +48,7 @@ RunResult Brancher::run(const std::shared_ptr<const Trunk>& trunk,
   if (subject_of(trunk->scenario).has_processes) return programs_->run(trunk, branches, options);
   RunResult result = run_in_arena(trunk, branches, options);
   if (!may_change_globals(trunk->scenario)) return result;
-  // This function runs in a child process, where the snapshots do not fit the globals any more.
+  // The lambda runs in a child process that has reset the globals, so no snapshot fits them.
   withdraw_if_globals_matter(result, std::nullopt, [&] {
     by_key_.clear();
     snapshots_.clear();

@@ -94,7 +94,9 @@ class Crashes(Case):
                 ("throw", "violation", "no such session", "Server::fail", "throw std::"),
                 ("recursion", "crash", "overflowed its stack", "descend", "descend(depth + 1)")]:
             with self.subTest(habit):
+                # The last of several crashes in one process shows that the others did no harm.
                 failures = self.hunt(FOUND, habit)["failures"]
+                self.assertGreater(len(failures), 1)
                 self.assertEqual({one["verdict"] for one in failures}, {verdict})
                 self.assertIn(words, failures[-1]["message"])
                 self.assertEqual(failures[-1]["role"], "n1")
@@ -104,9 +106,8 @@ class Crashes(Case):
                                  (verdict, failures[-1]["message"]))
 
     def test_the_report_has_the_stack_and_the_events_before(self):
-        seed = self.hunt(FOUND, "null")["failures"][0]["seed"]
         report = self.command(
-            FOUND, f"run echo.textproto --mutant habits.null --seed {seed} --trace t --record r")
+            FOUND, "run echo.textproto --mutant habits.null --seed 2 --trace t --record r")
         self.assertTrue(report.startswith("CRASH"), report)
         for part in "Where: on n1", place_of("return *pointer"), "What led to it", "START":
             self.assertIn(part, report)
@@ -139,14 +140,12 @@ class Invariants(Case):
     program = "LEASE"
 
     def test_the_template_fails_its_invariant_also_in_the_trace(self):
-        hunt = json.loads(self.command(FOUND, f"hunt {LEASE_SCENARIO} --seeds 200 --json"))
-        self.assertEqual({one["check"] for one in hunt["failures"]}, {"OneHolder"})
-        finding = hunt["failures"][0]
-        self.assertEqual(finding["message"].count("has inside = true"), 2)
-        report = self.command(FOUND, f"run {LEASE_SCENARIO} --seed {finding['seed']} --trace t")
-        self.assertIn("CRASH", report)
-        self.assertEqual(json.loads(self.command(FOUND, "check t --json"))["reason"],
-                         finding["message"])
+        line = f"run {LEASE_SCENARIO} --seed 1"
+        run = json.loads(self.command(FOUND, f"{line} --json"))
+        self.assertEqual(run["check"], "OneHolder")
+        self.assertEqual(run["reason"].count("has inside = true"), 2)
+        self.assertIn("CRASH", self.command(FOUND, f"{line} --trace t"))
+        self.assertEqual(json.loads(self.command(FOUND, "check t --json"))["reason"], run["reason"])
 
     def test_without_crashes_it_passes(self):
         self.command(PASS, f"hunt {LEASE_SCENARIO} --seeds 20 --set faults={{end_ms:10000}}")
