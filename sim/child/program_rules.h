@@ -27,6 +27,7 @@ struct ProgramRules {
   bool has_mincore = false;
   bool charges_for_unix_datagrams = false;  // each takes more of its buffer than its bytes
   bool has_asynchronous_io = false;         // io_setup(2) and its family
+  bool defers_direct_io = false;            // its requests complete after io_submit(2) returns
   bool knows_names_in_proc = false;  // a name that no Linux has is absent, and not unsupported
   bool hides_landlock = false;       // its absence is not reported as an unsupported call
 
@@ -53,11 +54,18 @@ struct ProgramRules {
   // A start after another container takes time, and the set-up waits for one with ports.
   bool paces_starts = false;
   bool explains_exits = false;  // also those that a restart policy hides
+  // No program runs from a tmpfs unless it has the option `exec`, and /dev/shm has a size.
+  bool has_tmpfs_of_docker = false;
+  bool ignores_as_docker = false;  // in .dockerignore, `**` also matches inside a name
 
   // --- Faults and their aftermath ---
   bool cuts_replies = false;    // the beginning of a long reply may arrive before the rest is lost
   bool spaces_queries = false;  // a query that finds rows is repeated only a few times
-  bool cuts_power_of_stopped = false;  // a power_loss strikes even if no server runs
+  bool cuts_power_of_stopped = false;      // a power_loss strikes even if no server runs
+  bool protects_each_first_start = false;  // durable_first_start also covers roles without `ready`
+
+  // --- Loading ---
+  bool has_defaults_of_system = false;  // the loader's defaults do not depend on the clients
 };
 
 // Up to release 0.4.0.
@@ -82,7 +90,7 @@ inline constexpr ProgramRules kSecondRules{.number = 2,
                                            .reports_certificates = true,
                                            .looks_again = true};
 
-// Since release 0.6.0.
+// Of release 0.6.0.
 inline constexpr ProgramRules kThirdRules = [] {
   ProgramRules rules = kSecondRules;
   rules.number = 3;
@@ -101,6 +109,18 @@ inline constexpr ProgramRules kThirdRules = [] {
   rules.stalls_await_go_test = true;
   rules.newest_python = 15;
   rules.names_unread_python = true;
+  return rules;
+}();
+
+// Since release 0.7.0.
+inline constexpr ProgramRules kFourthRules = [] {
+  ProgramRules rules = kThirdRules;
+  rules.number = 4;
+  rules.defers_direct_io = true;
+  rules.has_tmpfs_of_docker = true;
+  rules.ignores_as_docker = true;
+  rules.protects_each_first_start = true;
+  rules.has_defaults_of_system = true;
   return rules;
 }();
 

@@ -71,7 +71,7 @@ struct GuestOptions {
   Duration wall_time_at_start = kWallTimeAtStart;
   bool finds_lock_cycles = false;  // run() throws Deadlock (deadlock.h)
   Duration min_sleep{};            // see Wait::slack
-  ProgramRules rules = kThirdRules;
+  ProgramRules rules = kFourthRules;
   // The same for all incarnations of the machine; may be null.
   std::shared_ptr<RestartTemplate> restart_template = nullptr;
   ProcessOne process_one = ProcessOne::kPlaceholder;

@@ -31,7 +31,7 @@ Supervision default_supervision() {
   settings.set_level(Supervision::AUTO);
   settings.set_switch_percent(5);
   settings.set_processors(4);
-  settings.set_rules(Supervision::THIRD);
+  settings.set_rules(Supervision::FOURTH);
   return settings;
 }
 
@@ -45,7 +45,7 @@ std::optional<Objection> objection_to_supervision(const Supervision& settings,
     return objection("level", " is none of AUTO, SUPERVISED, UNMODIFIED");
   if (settings.level() == Supervision::LEGACY) return std::nullopt;
   if (!Supervision::Rules_IsValid(settings.rules()))
-    return objection("rules", " is none of FIRST, SECOND, THIRD");
+    return objection("rules", " is none of FIRST, SECOND, THIRD, FOURTH");
   if (const int percent = settings.switch_percent(); percent < 0 || percent > 100)
     return objection("switch_percent", fmt::format(" = {} is outside 0..100", percent));
   if (const int processors = settings.processors(); processors < 1 || processors > 64)

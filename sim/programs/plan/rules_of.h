@@ -10,7 +10,8 @@ inline const ProgramRules& rules_of(const maelstrom::wire::Supervision& settings
   switch (settings.rules()) {
     case maelstrom::wire::Supervision::FIRST: return kFirstRules;
     case maelstrom::wire::Supervision::SECOND: return kSecondRules;
-    default: return kThirdRules;
+    case maelstrom::wire::Supervision::THIRD: return kThirdRules;
+    default: return kFourthRules;
   }
 }
 
