@@ -7,7 +7,7 @@
 #include <charconv>
 
 #include "sim/core/check.h"
-#include "sim/run/field_place.h"
+#include "sim/run/text/text_blocks.h"
 #include "sim/run/text/unknown_protocol.h"
 
 namespace seedbed::compose_file {
@@ -83,9 +83,8 @@ void ScenarioText::add_fields(const Tree& fields, const Descriptor& type,
       entry.place.refuse(unknown_name("field", entry.key, names, manual_));
     }
     if (field->is_repeated()) {
-      // In options, an empty list replaces the default one.
-      if (entry.is_list() && entry.children().empty() &&
-          type.file() != run::Scenario::descriptor()->file())
+      // An empty list replaces the default one.
+      if (entry.is_list() && entry.children().empty())
         add_line(fmt::format("{}: []", field->name()), entry.place, depth);
       for (const Tree& item : entry.as_list()) add_value(item, *field, protocol, depth);
     } else if (!entry.is_null()) {
@@ -123,26 +122,23 @@ void ScenarioText::add_line(std::string_view line, const Place& place, size_t de
   places_.push_back(place);
 }
 
+const Place& ScenarioText::place_of_line(size_t line) const {
+  return places_[std::clamp<size_t>(line, 1, places_.size()) - 1];
+}
+
 std::string ScenarioText::with_original_place(std::string_view message) const {
   if (!message.starts_with(kGeneratedFile)) return std::string(message);
   message.remove_prefix(std::min(kGeneratedFile.size() + 1, message.size()));
   size_t line = 1;
   std::from_chars(message.data(), message.data() + message.size(), line);
   message.remove_prefix(std::min(message.find_first_not_of("0123456789:"), message.size()));
-  return fmt::format("{}{}{}", places_[std::clamp<size_t>(line, 1, places_.size()) - 1].text(),
-                     message.empty() ? "" : ":", message);
+  return fmt::format("{}{}{}", place_of_line(line).text(), message.empty() ? "" : ":", message);
 }
 
-Scenario ScenarioText::parse(std::string_view name, std::span<const ProtocolSpec> protocols) const {
-  return parse_with(protocols, [&](std::string_view text, std::string_view place) {
-    return parse_scenario(text, name, place, protocols);
-  });
-}
-
-Scenario ScenarioText::parse_with(std::span<const ProtocolSpec> protocols,
-                                  const Parser& parser) const {
+Scenario ScenarioText::parse(std::string_view name, std::span<const ProtocolSpec> protocols,
+                             FieldPaths* written) const {
   try {
-    return parser(text_, kGeneratedFile);
+    return parse_unvalidated_scenario(text_, name, kGeneratedFile, protocols, written);
   } catch (const UnknownProtocol& error) {  // by its type, a partial program knows what to build
     std::vector<std::string> names;
     for (const ProtocolSpec& protocol : protocols) names.push_back(protocol.name);
@@ -153,8 +149,8 @@ Scenario ScenarioText::parse_with(std::span<const ProtocolSpec> protocols,
   }
 }
 
-std::string ScenarioText::place_of(std::string_view field) const {
-  return with_original_place(place_of_field(text_, kGeneratedFile, field));
+const Place& ScenarioText::place_of(std::string_view field) const {
+  return place_of_line(position_of_field(text_, field).line);
 }
 
 }  // namespace seedbed::compose_file

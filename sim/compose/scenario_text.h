@@ -2,22 +2,18 @@
 // of its lines came from, so its errors name the user's file.
 #pragma once
 
-#include <functional>
 #include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "sim/compose/tree.h"
-#include "sim/run/scenario.h"
+#include "sim/run/text/unvalidated_scenario.h"
 
 namespace seedbed::compose_file {
 
 class ScenarioText {
  public:
-  // Parses a text, whose file its errors call `place`.
-  using Parser = std::function<Scenario(std::string_view text, std::string_view place)>;
-
   // Throws ConfigError, which refers to `manual`, if a field is unknown to run::Scenario or to the
   // options of `protocol`. Without a protocol, all options are left out. The key `textproto` of any
   // message holds further fields in the text format.
@@ -26,11 +22,11 @@ class ScenarioText {
       : ScenarioText(fields, &protocol, "docs/reference/compose.md") {}
 
   const std::string& text() const { return text_; }
-  // Both throw ConfigError.
-  Scenario parse(std::string_view name, std::span<const ProtocolSpec> protocols) const;
-  Scenario parse_with(std::span<const ProtocolSpec> protocols, const Parser& parser) const;
-  // "compose.yaml:12" for a field such as "role[1].command".
-  std::string place_of(std::string_view field) const;
+  // As parse_unvalidated_scenario() does.
+  Scenario parse(std::string_view name, std::span<const ProtocolSpec> protocols,
+                 FieldPaths* written = nullptr) const;
+  // Of a field such as "role[1].command".
+  const Place& place_of(std::string_view field) const;
 
  private:
   // `protocol` is the one to which the next `options` belong, or null.
@@ -39,6 +35,7 @@ class ScenarioText {
   void add_value(const Tree& value, const google::protobuf::FieldDescriptor& field,
                  const ProtocolSpec* protocol, size_t depth);
   void add_line(std::string_view line, const Place& place, size_t depth);
+  const Place& place_of_line(size_t line) const;
   std::string with_original_place(std::string_view message) const;
 
   std::string manual_;

@@ -11,37 +11,9 @@
 #include "sim/compose/mounts.h"
 #include "sim/compose/service_keys.h"
 #include "sim/compose/service_role.h"
-#include "sim/compose/yaml_reader.h"
-#include "sim/programs/plan/http_kit.h"
-#include "sim/run/defaults.h"
 
 namespace seedbed::compose_file {
 namespace {
-
-constexpr std::string_view kDefaultFields = R"(
-faults: {after_setup: true}
-limits: {progress_ms: 30000}
-)";
-// A turn costs little beside the start of the services. Races need turns that begin together.
-constexpr std::string_view kFieldsWithClients = "workload: {operations: 500}";
-constexpr std::string_view kSimultaneousTurns = "workload: {at_once_percent: 50}";
-constexpr std::string_view kFieldsWithTestsAlone = "workload: {operations: 8, final_operations: 1}";
-constexpr std::string_view kFieldsWithoutClients = R"(
-options: {check_health: true}
-limits: {settle_ms: 30000, settle_early: true}
-)";
-
-void move_to(Tree& tree, const Place& place) {
-  tree.place = place;
-  for (Tree& child : tree.children()) move_to(child, place);
-}
-
-void add_defaults(Tree& scenario, std::string_view yaml) {
-  Budget budget;
-  Tree defaults = read_yaml(yaml, "", budget).front();
-  move_to(defaults, scenario.place);
-  merge(scenario, std::move(defaults));
-}
 
 // A service may name the image that another one builds.
 void inherit_build(Service& service, const Project& project) {
@@ -178,64 +150,10 @@ Tree own_fields(const Tree& extension, const std::vector<Service>& services) {
   return fields;
 }
 
-bool has_clients(const Tree& fields) {
-  return !fields["test_template"].is_null() ||
-         std::ranges::any_of(fields["role"].children(),
-                             [](const Tree& role) { return role["client"].boolean(false); });
-}
-
-bool names_faults(const Tree& fields) {
-  return !fields["faults"]["dose"].is_null() || !fields["faults"]["rate"].is_null() ||
-         fields["swarm"].boolean(false) || fields["swarm_all"].boolean(false);
-}
-
-// True if the file or a setting gives `field` of `group` a value, or a part of it.
-bool is_stated(const Tree& own, Settings settings, const char* group, const char* field) {
-  const std::string path = fmt::format("{}.{}", group, field);
-  return !own[group][field].is_null() || std::ranges::any_of(settings, [&](const std::string& one) {
-    return one.starts_with(path);
-  });
-}
-
-void add_time_scales(Tree& scenario, Tree& own, Settings settings) {
-  const run::Limits& usual = default_scenario().limits();
-  const auto states_any = [&](const char* group, std::initializer_list<const char*> fields) {
-    return std::ranges::any_of(
-        fields, [&](const char* field) { return is_stated(own, settings, group, field); });
-  };
-  const bool states_bound = states_any("limits", {"progress_ms", "finish_ms", "settle_ms"});
-  Tree& limits = scenario.entry("limits");
-  if (!states_bound) limits.set("look_again_ms", std::to_string(usual.look_again_ms()));
-  // The longer runs keep a bound only if this field is absent, which beside a bound means 0 too.
-  if (states_bound && own["limits"]["look_again_ms"].text() == "0")
-    own.entry("limits").erase_if([](const Tree& field) { return field.key == "look_again_ms"; });
-}
-
-void lengthen_setup(Tree& scenario, const Tree& own, int64_t start_periods_ms) {
-  constexpr int64_t kDayMs = 86'400'000;
-  const bool has_http = !own["options"]["kit"]["http"].is_null();
-  const int usual_ms = has_http ? programs::kHttpSetupMs : default_scenario().limits().setup_ms();
-  const int64_t setup_ms = std::min(usual_ms + start_periods_ms, kDayMs);
-  scenario.entry("limits").set("setup_ms", std::to_string(setup_ms));
-}
-
-void add_all_defaults(Tree& scenario, const Tree& own, const Project& project) {
-  add_defaults(scenario, kDefaultFields);
-  if (names_faults(own)) add_defaults(scenario, "faults: {end_ms: 12000}");
-  add_defaults(scenario, has_clients(scenario) || has_clients(own) ? kFieldsWithClients
-                                                                   : kFieldsWithoutClients);
-  if (!project.keys["x-seedbed"]["tests"].is_null() &&
-      project.keys["x-seedbed"]["clients"].is_null()) {
-    add_defaults(scenario, kFieldsWithTestsAlone);
-  } else if (!scenario["workload"].is_null() && !own["workload"]["vary"].boolean(false)) {
-    add_defaults(scenario, kSimultaneousTurns);
-  }
-}
-
 }  // namespace
 
-Tree translate(const Project& project, const std::filesystem::path& folder, Warnings& warnings,
-               Settings settings, const ImageChoice& images) {
+Translation translate(const Project& project, const std::filesystem::path& folder,
+                      Warnings& warnings, const ImageChoice& images) {
   const std::vector<Service> services = running_services(project);
   if (services.empty()) project.keys["services"].refuse("none has a replica");
   Tree scenario(Tree::Kind::kMapping, project.keys["services"].place);
@@ -254,39 +172,22 @@ Tree translate(const Project& project, const std::filesystem::path& folder, Warn
   check_networks(services, warnings);
   check_volume_declarations(project, warnings);
 
-  Tree own = own_fields(project.keys["x-seedbed"], services);
-  const std::vector<std::string> outside_hosts =
-      add_outside_hosts(project.keys["x-seedbed"]["hosts"], scenario);
-  if (!names_faults(own)) {
-    add_defaults(scenario, "faults: {defaults: true}");
-    for (const std::string& role : outside_hosts)
-      add_defaults(
-          scenario,
-          fmt::format("faults: {{dose: [{{fault: http_error, role: '{}', slots: 4}}]}}", role));
-  } else if (own["faults"]["dose"].is_list() && own["faults"]["dose"].children().empty() &&
-             !own["options"]["kit"].is_null()) {
-    add_defaults(scenario,
-                 "faults: {dose: [{fault: crash, slots: 0}]}");  // or the kit adds its own
-  }
-  // The kit for servers has defaults of its own.
-  if (own["options"]["kit"].is_null()) {
-    add_all_defaults(scenario, own, project);
-    add_time_scales(scenario, own, settings);
-  }
-  if (start_periods_ms > 0) lengthen_setup(scenario, own, start_periods_ms);
-  // Without any set-up, the faults would not wait for the services that depend on others.
-  if (own["setup"].is_null()) scenario.entry("setup").append({"true", scenario.place});
+  const Tree& extension = project.keys["x-seedbed"];
+  Tree own = own_fields(extension, services);
+  std::vector<std::string> outside_hosts = add_outside_hosts(extension["hosts"], scenario);
   merge(scenario, std::move(own));
   // Mistakes in the kit are reported at the options.
-  if (const Tree* http = project.keys["x-seedbed"].find("http"))
-    scenario.entry("options").place = http->place;
+  if (const Tree* http = extension.find("http")) scenario.entry("options").place = http->place;
   for (const auto& [name, value] : project.made_up_secrets) {
     scenario.entry("options")
         .entry("supervision")
         .entry("made_up_secret")
         .append({name + "=" + value, scenario.place});
   }
-  return scenario;
+  return {.fields = std::move(scenario),
+          .start_periods_ms = start_periods_ms,
+          .outside_hosts = std::move(outside_hosts),
+          .has_only_tests = !extension["tests"].is_null() && extension["clients"].is_null()};
 }
 
 }  // namespace seedbed::compose_file

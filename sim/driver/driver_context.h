@@ -11,7 +11,7 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/child/variables.h"
+#include "sim/driver/load/scenario_files.h"
 #include "sim/explore/campaign/campaign.h"
 
 namespace seedbed {
@@ -28,26 +28,15 @@ class ProgressDisplay {
   virtual void show(std::string_view /*work*/) {}
 };
 
-struct ScenarioRequest {
-  std::string wanted;                 // a path or a name
-  std::vector<std::string> settings;  // for set_fields()
-  Variables made_up_secrets;          // defaults for the unset variables of a Compose file
-};
-
-// A scenario as its file describes it now.
-struct PresentScenario {
-  Scenario scenario;
-  bool lacks_env_file = false;  // the made-up secrets were used instead of that file
-};
-
 struct DriverContext {
   std::span<const ProtocolSpec> protocols;
   std::string revision = {};
-  // Throws ConfigError. Only reproducers that name the file of their scenario need it.
-  std::function<PresentScenario(const ScenarioRequest&)> load_scenario = {};
+  // Where the scenarios of reproducers are found by name.
+  std::vector<ScenarioDirectory> scenario_directories = {};
   // Asked several times a second. Every step ends early once it returns true.
   std::function<bool()> interrupted = [] { return false; };
   std::function<void(std::string_view sentence)> warn = [](std::string_view) {};
+  std::function<void(std::string_view sentence)> note = [](std::string_view) {};
   // Names a step that may take a while, and has no display.
   std::function<void(std::string_view step)> announce = [](std::string_view) {};
   std::function<std::unique_ptr<ProgressDisplay>()> make_display = [] {

@@ -52,11 +52,11 @@ std::vector<size_t> steps_at(size_t index, const std::vector<SweepAxis>& axes) {
   return steps;
 }
 
-void apply_assignments(SweepPoint& point) {
+void apply_assignments(SweepPoint& point, const ApplyAssignments& apply) {
   try {
-    set_fields(point.scenario, point.assignments);
+    apply(point);
   } catch (const ConfigError& error) {
-    // set_fields() blames --set; name the point instead.
+    // The message blames --set; name the point instead.
     std::string_view why = error.what();
     const size_t colon = why.find(": ");
     if (why.starts_with("--set") && colon != std::string_view::npos) why.remove_prefix(colon + 2);
@@ -107,8 +107,10 @@ std::vector<std::string> warnings_about(const SweepPoint& point, const Scenario&
 
 }  // namespace
 
+void set_fields_of_point(SweepPoint& point) { set_fields(point.scenario, point.assignments); }
+
 SweepGrid make_sweep_grid(const std::vector<Scenario>& scenarios, std::vector<SweepAxis> axes,
-                          const std::vector<std::string>& settings) {
+                          const std::vector<std::string>& settings, const ApplyAssignments& apply) {
   require_distinct_fields(axes, settings);
   const size_t count = points_per_scenario(scenarios.size(), axes);
   SweepGrid grid{.axes = std::move(axes)};
@@ -125,7 +127,7 @@ SweepGrid make_sweep_grid(const std::vector<Scenario>& scenarios, std::vector<Sw
           point.assignments.push_back(axis.paths[field] + "=" + axis.steps[point.steps[i]][field]);
         }
       }
-      apply_assignments(point);
+      apply_assignments(point, apply);
       for (const std::string& why : warnings_about(point, scenarios[origin], grid.axes)) {
         std::string warning = fmt::format("{}: {}", point.scenario.name, why);
         if (warned.insert(warning).second) grid.warnings.push_back(std::move(warning));

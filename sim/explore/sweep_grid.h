@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstddef>
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -30,10 +31,15 @@ struct SweepGrid {
   std::vector<std::string> warnings;
 };
 
+// Gives a point, which has the scenario as it was given, its assignments. Throws ConfigError.
+using ApplyAssignments = std::function<void(SweepPoint& point)>;
+void set_fields_of_point(SweepPoint& point);
+
 // `settings` are assignments for all points. They are validated together with each point's own, so
 // they need not be valid alone. Without axes, each scenario is one point. Throws ConfigError if a
 // point is invalid, a field is given twice, or there are more than kMaxSweepPoints.
 SweepGrid make_sweep_grid(const std::vector<Scenario>& scenarios, std::vector<SweepAxis> axes,
-                          const std::vector<std::string>& settings);
+                          const std::vector<std::string>& settings,
+                          const ApplyAssignments& apply = set_fields_of_point);
 
 }  // namespace seedbed

@@ -14,7 +14,7 @@
 #include "sim/run/draw.h"
 #include "sim/run/options.h"
 #include "sim/run/roles/drawn_settings.h"
-#include "sim/run/roles/varied_workload.h"
+#include "sim/run/text/unvalidated_scenario.h"
 #include "sim/run/text_error.h"
 
 namespace seedbed {
@@ -262,6 +262,16 @@ FieldOwner owner_of_field(const Scenario& scenario, std::string_view path) {
           .path = path.substr(dot + 1)};
 }
 
+void assign_settings(Scenario& scenario, std::span<const std::string> settings) try {
+  for (const std::string& text : settings) {
+    const SettingAlternatives before = settings_in(scenario, Templates::kSkipped);
+    assign(scenario, split_assignment(text));
+    forget_changed_settings(scenario, before);
+  }
+} catch (const ConfigError& error) {
+  throw ConfigError(fmt::format("--set: {}", error.what()));
+}
+
 void set_field(Scenario& scenario, std::string_view assignment) {
   const std::string text(assignment);
   set_fields(scenario, {&text, 1});
@@ -270,17 +280,8 @@ void set_field(Scenario& scenario, std::string_view assignment) {
 void set_fields(Scenario& scenario, std::span<const std::string> assignments) {
   if (assignments.empty()) return;
   scenario = deep_copy(scenario);  // copies of the scenario keep their options
-  try {
-    for (const std::string& text : assignments) {
-      const SettingAlternatives before = settings_in(scenario, Templates::kSkipped);
-      assign(scenario, split_assignment(text));
-      forget_changed_settings(scenario, before);
-    }
-    imply_settings(scenario, Templates::kSkipped);
-  } catch (const ConfigError& error) {
-    throw ConfigError(fmt::format("--set: {}", error.what()));
-  }
-  imply_varied_workload(scenario.data);
+  assign_settings(scenario, assignments);
+  imply_draws(scenario, "--set");
   for (const std::string& text : assignments) stop_drawing(scenario.data, split_assignment(text));
   // An error is placed at the assignment to the field that it names, or else at all of them.
   validate(scenario, [&](std::string_view field) {

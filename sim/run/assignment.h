@@ -1,5 +1,5 @@
-// Assignments to single fields of a scenario, as `--set` and draws make them. Private to sim/run:
-// other code calls set_field().
+// Assignments to single fields of a scenario, as `--set` and draws make them. Private to sim/run
+// and the loader: other code calls set_field().
 #pragma once
 
 #include <google/protobuf/descriptor.h>
@@ -27,6 +27,9 @@ Scenario deep_copy(const Scenario& scenario);
 // Sets the field without validating the scenario. Throws ConfigError if there is no such field, or
 // if the value has another type.
 void assign(Scenario& scenario, const Assignment& assignment);
+
+// The same for arguments of --set. It forgets the `setting` of each placeholder that they change.
+void assign_settings(Scenario& scenario, std::span<const std::string> settings);
 
 // The field at `path`. Creates the messages on the way to it. Throws ConfigError if there is none.
 const google::protobuf::FieldDescriptor& field_at(Scenario& scenario, std::string_view path);

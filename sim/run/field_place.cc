@@ -17,11 +17,11 @@ using google::protobuf::Descriptor;
 using google::protobuf::FieldDescriptor;
 using google::protobuf::TextFormat;
 
-std::string place_of_field(std::string_view text, std::string_view place, std::string_view field) {
+TextPosition position_of_field(std::string_view text, std::string_view field) {
   std::string expanded = with_ranges_expanded(text);
   const std::optional<std::string> option_fields = take_option_fields(expanded);
   if (option_fields && field.starts_with(kOptionsPrefix)) {
-    const auto found = place_of_name(*option_fields, field.substr(kOptionsPrefix.size()), place);
+    const auto found = position_of_name(*option_fields, field.substr(kOptionsPrefix.size()));
     if (found) return *found;
   }
   take_component_option_fields(expanded);
@@ -50,7 +50,13 @@ std::string place_of_field(std::string_view text, std::string_view place, std::s
       tree = type == nullptr ? nullptr : tree->GetTreeForNested(next, index);
     }
   }
-  return fmt::format("{}:{}:{}", place, found.line + 1, found.column + 1);
+  return {.line = static_cast<size_t>(found.line) + 1,
+          .column = static_cast<size_t>(found.column) + 1};
+}
+
+std::string place_of_field(std::string_view text, std::string_view place, std::string_view field) {
+  const TextPosition position = position_of_field(text, field);
+  return fmt::format("{}:{}:{}", place, position.line, position.column);
 }
 
 }  // namespace seedbed

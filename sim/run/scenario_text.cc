@@ -108,6 +108,20 @@ void parse_message(const std::string& text, std::string_view written, std::strin
   throw ConfigError(unclosed.empty() ? explain(error, written, place, message) : unclosed);
 }
 
+void collect_written_fields(const google::protobuf::Descriptor& type,
+                            const TextFormat::ParseInfoTree& places, const std::string& prefix,
+                            FieldPaths& written) {
+  for (int i = 0; i < type.field_count(); ++i) {
+    const google::protobuf::FieldDescriptor* const field = type.field(i);
+    if (places.GetLocation(field, field->is_repeated() ? 0 : -1).line < 0) continue;
+    const std::string path = prefix + std::string(field->name());
+    written.insert(path);
+    if (field->is_repeated() || field->message_type() == nullptr) continue;
+    if (const TextFormat::ParseInfoTree* const inside = places.GetTreeForNested(field, -1))
+      collect_written_fields(*field->message_type(), *inside, path + ".", written);
+  }
+}
+
 // Options in an Any, whose type must be the protocol's.
 void unpack_options(const google::protobuf::Any& packed, const ProtocolSpec& protocol,
                     std::string_view place, Message& given) {
@@ -135,6 +149,7 @@ struct WrittenOptions {
   std::string field;  // "options", "component[1].options"
   const google::protobuf::Any& packed;
   const std::optional<std::string>& fields;
+  FieldPaths* paths = nullptr;  // gets those of the fields
 };
 
 // The protocol's defaults, overwritten by the block's fields. `given_options` gets only those.
@@ -153,6 +168,8 @@ std::shared_ptr<Message> read_options(const ProtocolSpec& protocol, const Writte
     parse_message(*written.fields, source.text, source.place, *given, &places);
     if (given_options != nullptr) (void)given_options->PackFrom(*given);
     overwrite_options(*options, *given, places);
+    if (written.paths != nullptr)
+      collect_written_fields(*defaults.GetDescriptor(), places, "options.", *written.paths);
   } else {
     options->MergeFrom(*given);
   }
@@ -240,20 +257,23 @@ std::string component_blocks(const Scenario& scenario) {
 }  // namespace
 
 Scenario parse_unvalidated_scenario(std::string_view text, std::string_view name,
-                                    std::string_view place,
-                                    std::span<const ProtocolSpec> protocols) {
+                                    std::string_view place, std::span<const ProtocolSpec> protocols,
+                                    FieldPaths* written) {
   const ScenarioSource source{.text = text, .place = place};
   Scenario scenario{.name = std::string(name)};
   run::Scenario& data = scenario.data;
   std::string expanded = with_ranges_expanded(text);
   const std::optional<std::string> option_fields = take_option_fields(expanded);
   const auto component_option_fields = take_component_option_fields(expanded);
+  TextFormat::ParseInfoTree places;
   try {
-    parse_message(expanded, text, place, data);
+    parse_message(expanded, text, place, data, &places);
   } catch (const ConfigError&) {
     require_known_protocols(expanded, source, protocols);
     throw;
   }
+  if (written != nullptr)
+    collect_written_fields(*run::Scenario::descriptor(), places, "", *written);
   imply_composer(data);
   if (data.component().empty()) {
     for (const ProtocolSpec& protocol : protocols) {
@@ -268,32 +288,39 @@ Scenario parse_unvalidated_scenario(std::string_view text, std::string_view name
   } else {
     read_components(scenario, component_option_fields, source, protocols);
   }
-  scenario.options = read_options(*scenario.protocol, {"options", data.options(), option_fields},
-                                  source, option_fields ? data.mutable_options() : nullptr);
+  scenario.options =
+      read_options(*scenario.protocol, {"options", data.options(), option_fields, written}, source,
+                   option_fields ? data.mutable_options() : nullptr);
   return scenario;
 }
 
-void finish_scenario(Scenario& scenario, std::string_view text, std::string_view place) {
-  const ScenarioSource source{.text = text, .place = place};
-  run::Scenario& data = scenario.data;
-  const int written_draws = data.draw_size();
+void imply_draws(Scenario& scenario, std::string_view place) {
   try {
     imply_settings(scenario, Templates::kSkipped);
   } catch (const ConfigError& error) {
     throw ConfigError(fmt::format("{}: {}", place, error.what()));
   }
-  imply_varied_workload(data);
+  imply_varied_workload(scenario.data);
+}
+
+void finish_scenario(Scenario& scenario, const PlaceOfField& place_of) {
+  const run::Scenario& data = scenario.data;
+  const int written_draws = data.draw_size();
+  const std::string place = place_of("");
+  imply_draws(scenario, place);
   // An error names a draw by its position in the file, which lacks the implied ones.
   Scenario written = scenario;
   written.data.mutable_draw()->DeleteSubrange(0, data.draw_size() - written_draws);
-  validate(written, [&](std::string_view field) { return source.place_of(field); });
+  validate(written, place_of);
   if (data.draw_size() > written_draws) validate(scenario, place);
 }
 
 Scenario parse_scenario(std::string_view text, std::string_view name, std::string_view place,
                         std::span<const ProtocolSpec> protocols) {
   Scenario scenario = parse_unvalidated_scenario(text, name, place, protocols);
-  finish_scenario(scenario, text, place);
+  finish_scenario(scenario, [&](std::string_view field) {
+    return field.empty() ? std::string(place) : place_of_field(text, place, field);
+  });
   return scenario;
 }
 

@@ -10,6 +10,7 @@
 #include "sim/check/model/model.h"
 #include "sim/check/services/service_model.h"
 #include "sim/core/check.h"
+#include "sim/driver/load/loader.h"
 #include "sim/explore/expectation.h"
 #include "sim/fault/fault_plan.h"
 #include "sim/history/formats/format.h"
@@ -23,7 +24,6 @@
 #include "sim/workload/workload.h"
 #include "sim/world/sabotage.h"
 #include "tools/cli/common/reproducers.h"
-#include "tools/cli/common/scenario_source.h"
 
 namespace seedbed {
 namespace {
@@ -111,7 +111,7 @@ std::optional<Json> other_scenario_row(const ScenarioFile& file, const std::stri
 Json scenario_row(const ScenarioFile& file, const Context& context) {
   const std::string text = plain_text(read_file(file.path));
   if (std::optional<Json> row = other_scenario_row(file, text, context)) return *row;
-  const Scenario scenario = load_scenario_file(file, file.path.string(), context).scenario;
+  const Scenario scenario = complete_draft(read_draft(file, {}, context.driver()), {}).scenario;
   const Setup setup = make_setup(scenario);
   return {{"scenario", file.name},
           {"protocol", scenario.protocol->name},

@@ -352,12 +352,16 @@ ScenarioFiles Context::scenario_files(const std::optional<std::string>& replacem
     }
     return ScenarioFiles({{.path = *replacement}});
   }
+  return ScenarioFiles(scenario_directories());
+}
+
+std::vector<ScenarioDirectory> Context::scenario_directories() const {
   std::vector<ScenarioDirectory> directories{{.path = "scenarios"}};
   for (const std::string& directory : program.scenario_directories) {
     directories.push_back({.path = directory, .found_from_everywhere = true});
   }
   directories.push_back({.path = installed_scenarios_of(*this), .found_from_everywhere = true});
-  return ScenarioFiles(directories);
+  return directories;
 }
 
 CLI::App& add_verb(CLI::App& app, const std::string& name, const std::string& what,

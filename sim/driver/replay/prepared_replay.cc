@@ -50,7 +50,7 @@ void turn_to_present_code(PreparedReplay& ready, const std::string& path,
   const bool is_built = rebuilt == Rebuilt::kSameBinary || rebuilt == Rebuilt::kOtherBinary;
   ready.has_other_programs = was_packed || is_built;
 
-  std::optional<PresentScenario> present;
+  std::optional<LoadedScenario> present;
   if (rebuilt == Rebuilt::kNothing)
     present = purpose.scenario ? purpose.scenario : present_scenario(reproducer, context);
   if (!present) {

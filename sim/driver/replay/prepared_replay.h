@@ -10,8 +10,8 @@
 #include <variant>
 #include <vector>
 
-#include "sim/driver/driver_context.h"
 #include "sim/driver/files/reproducer_files.h"
+#include "sim/driver/load/loader.h"
 #include "sim/run/recheck.h"
 
 namespace seedbed {
@@ -23,8 +23,8 @@ struct RepeatRecordedRun {
 
 // To judge the code as it is now: never with a bundle's programs, nor with a suite's old binary.
 struct TestPresentCode {
-  std::optional<PresentScenario> scenario = {};  // none: the reproducer says where its file is
-  std::filesystem::path build_folder = {};       // for a test that is built; empty: a temporary one
+  std::optional<LoadedScenario> scenario = {};  // none: the reproducer says where its file is
+  std::filesystem::path build_folder = {};      // for a test that is built; empty: a temporary one
 };
 
 using ReplayPurpose = std::variant<RepeatRecordedRun, TestPresentCode>;

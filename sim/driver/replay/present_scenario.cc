@@ -18,17 +18,18 @@ bool can_be_found(const ScenarioOrigin& origin) {
   return origin.by_name || std::filesystem::is_regular_file(origin.file, ignored);
 }
 
-PresentScenario load_origin(const Reproducer& reproducer, const DriverContext& context) {
-  CHECK(context.load_scenario != nullptr);
+LoadedScenario load_origin(const Reproducer& reproducer, const DriverContext& context) {
   const ScenarioOrigin& origin = reproducer.origin;
   const std::string& name = reproducer.scenario.name;
-  Variables stored = made_up_secrets_of(reproducer.scenario);
+  LoadRequest request = request_of_stored_settings(origin.settings);
+  request.recorded = &reproducer.scenario;
+  request.made_up_secrets = made_up_secrets_of(reproducer.scenario);
   // A private value that this machine lacks must not pass for an unset variable.
   for (const std::string& variable : referenced_secrets(to_text(reproducer.scenario)))
-    stored.try_emplace(variable, reference_to_secret(variable));
-  PresentScenario present = context.load_scenario({.wanted = origin.by_name ? name : origin.file,
-                                                   .settings = origin.settings,
-                                                   .made_up_secrets = stored});
+    request.made_up_secrets.try_emplace(variable, reference_to_secret(variable));
+  const ScenarioFile file =
+      ScenarioFiles(context.scenario_directories).find(origin.by_name ? name : origin.file);
+  LoadedScenario present = load_scenario(file, request, context);
   present.scenario.name = name;
   return present;
 }
@@ -40,7 +41,7 @@ std::vector<std::string> command_lines(const Scenario& scenario) {
 }
 
 // An env file that is not required may be absent without a trace.
-bool has_lost_secrets(const Scenario& recorded, const PresentScenario& present) {
+bool has_lost_secrets(const Scenario& recorded, const LoadedScenario& present) {
   const Variables known = made_up_secrets_of(present.scenario);
   return std::ranges::any_of(made_up_secrets_of(recorded), [&](const auto& secret) {
     return !known.contains(secret.first) &&
@@ -52,8 +53,8 @@ std::string name_in_assignment(const std::string& text) { return text.substr(0, 
 
 }  // namespace
 
-std::optional<PresentScenario> present_scenario(const Reproducer& reproducer,
-                                                const DriverContext& context) {
+std::optional<LoadedScenario> present_scenario(const Reproducer& reproducer,
+                                               const DriverContext& context) {
   if (reproducer.origin.hash == 0 || !can_be_found(reproducer.origin)) return std::nullopt;
   return load_origin(reproducer, context);
 }
@@ -67,7 +68,7 @@ std::string remark_on_scenario(const Reproducer& reproducer, const DriverContext
     return fmt::format("the scenario {} is gone, so the recorded one was run", name);
   }
   try {
-    PresentScenario loaded = load_origin(reproducer, context);
+    LoadedScenario loaded = load_origin(reproducer, context);
     replace_env_file(reproducer.scenario, loaded);
     const Scenario& present = loaded.scenario;
     if (origin.hash == 0 && command_lines(present) != command_lines(reproducer.scenario)) {
@@ -89,7 +90,7 @@ Variables made_up_secrets_of(const Scenario& scenario) {
   return secrets;
 }
 
-std::set<std::string> replace_env_file(const Scenario& recorded, PresentScenario& present) {
+std::set<std::string> replace_env_file(const Scenario& recorded, LoadedScenario& present) {
   std::set<std::string> names;
   if (!present.lacks_env_file && !has_lost_secrets(recorded, present)) return names;
   for (run::Role& role : *present.scenario.data.mutable_role()) {

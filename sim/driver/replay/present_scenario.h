@@ -5,7 +5,7 @@
 #include <set>
 #include <string>
 
-#include "sim/driver/driver_context.h"
+#include "sim/driver/load/loader.h"
 #include "sim/explore/reproducer/reproducer.h"
 
 namespace seedbed {
@@ -13,8 +13,8 @@ namespace seedbed {
 // The scenario's file as it is now, with the recorded changes. Nothing if the reproducer does not
 // say which file and changes those were, or if the file is gone. Throws ConfigError if the scenario
 // is invalid or its programs are missing.
-std::optional<PresentScenario> present_scenario(const Reproducer& reproducer,
-                                                const DriverContext& context);
+std::optional<LoadedScenario> present_scenario(const Reproducer& reproducer,
+                                               const DriverContext& context);
 
 // A sentence for the user if the reproducer's own scenario is not, or may not be, the present one.
 // Otherwise empty.
@@ -25,6 +25,6 @@ Variables made_up_secrets_of(const Scenario& scenario);
 
 // If `present` was loaded without one of its env files, its roles get the variables that they had
 // in `recorded` and lack now. Returns their names.
-std::set<std::string> replace_env_file(const Scenario& recorded, PresentScenario& present);
+std::set<std::string> replace_env_file(const Scenario& recorded, LoadedScenario& present);
 
 }  // namespace seedbed

@@ -11,6 +11,7 @@
 
 #include "sim/core/check.h"
 #include "sim/core/join.h"
+#include "sim/driver/load/settings.h"
 #include "sim/driver/outcome.h"
 #include "sim/report/text.h"
 #include "sim/run/plan/subject.h"
@@ -19,6 +20,14 @@ namespace seedbed {
 namespace {
 
 namespace fs = std::filesystem;
+
+LoadedScenario scenario_for_kept(const Reproducer& kept, const TestPlan& plan) {
+  const Scenario& present = plan.hunt.scenarios.front();
+  if (plan.load_with_earlier_defaults && has_earlier_defaults(kept.scenario) &&
+      !has_earlier_defaults(present))
+    return plan.load_with_earlier_defaults(kept.scenario);
+  return {.scenario = present, .lacks_env_file = plan.lacks_env_file};
+}
 
 void replay_kept_file(Cycle& cycle, const std::string& file, const TestPlan& plan,
                       TestResult& test) {
@@ -34,7 +43,7 @@ void replay_kept_file(Cycle& cycle, const std::string& file, const TestPlan& pla
   }
   const auto guard = plan.guard(file);
   const KeptResult judged =
-      cycle.replay(*kept, {.code = {.scenario = PresentScenario{present, plan.lacks_env_file}}});
+      cycle.replay(*kept, {.code = {.scenario = scenario_for_kept(kept->reproducer, plan)}});
   const RegressionResult& result = judged.result;
   if (!judged.remark.empty()) test.warnings.push_back(fmt::format("{}: {}", file, judged.remark));
   const RunResult& run = result.run;

@@ -11,7 +11,6 @@
 #include "sim/child/quoted_word.h"
 #include "sim/core/check.h"
 #include "sim/core/join.h"
-#include "sim/run/defaults.h"
 #include "sim/run/suggest.h"
 
 namespace seedbed::programs {
@@ -72,16 +71,7 @@ void complete_http_kit(servers::wire::Kit& kit, run::Scenario& data) {
   if (kit.role().empty()) kit.set_role(authority.substr(0, authority.find(':')));
   run::HistoryCheck& history = *data.mutable_history();
   if (history.model().empty()) history.set_model(http.model() == "multiset" ? "set" : http.model());
-  if (http.eventual()) history.set_consistency("eventual");
-  run::Workload& workload = *data.mutable_workload();
-  if (!workload.has_operations()) workload.set_operations(120);
-  if (!workload.has_keys()) workload.set_keys(2);
-  run::Limits& limits = *data.mutable_limits();
-  if (!limits.has_setup_ms()) limits.set_setup_ms(kHttpSetupMs);
-  const bool states_bound =
-      limits.has_progress_ms() || limits.has_finish_ms() || limits.has_settle_ms();
-  if (!limits.has_look_again_ms() && !states_bound)
-    limits.set_look_again_ms(default_scenario().limits().look_again_ms());
+  if (http.eventual() && history.consistency().empty()) history.set_consistency("eventual");
 }
 
 void pass_http_operations(const servers::wire::Kit& kit, int patience_ms, run::Role& clients) {

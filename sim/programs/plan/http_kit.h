@@ -7,12 +7,8 @@
 
 namespace seedbed::programs {
 
-// The default of limits.setup_ms. It is long, because the trial of a declaration waits until stale
-// reads have caught up.
-inline constexpr int kHttpSetupMs = 600'000;
-
-// Checks `kit.http`, and fills in the kit's role and those defaults of `data` that differ from the
-// kit's. Throws ConfigError, without a place.
+// Checks `kit.http`, and fills in the kit's role and the check of the history. Throws
+// ConfigError, without a place.
 void complete_http_kit(servers::wire::Kit& kit, run::Scenario& data);
 
 // Gives the clients a variable SEEDBED_HTTP_NUMBER for each field, with its name and its value.

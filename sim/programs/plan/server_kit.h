@@ -4,21 +4,21 @@
 //   options { kit { adapter: "python3 adapter.py" workload: "register" } }
 #pragma once
 
-#include <span>
-#include <string>
+#include <optional>
 #include <string_view>
-#include <vector>
 
+#include "sim/programs/plan/options.pb.h"
 #include "sim/run/scenario.h"
 
 namespace seedbed::programs {
 
-// Replaces options.kit and faults.defaults by ordinary fields, before `scenario` is validated. A
-// field that is set keeps its value. Of `settings`, the arguments of --set, it applies those on
-// which its own fields depend; the caller applies them again. Returns the kinds of the default
-// faults. Throws ConfigError, which begins with `place`.
-std::vector<std::string> expand_server_kit(Scenario& scenario,
-                                           std::span<const std::string> settings,
-                                           std::string_view place);
+// The loader replaces options.kit by ordinary fields in two steps, between which it adds the kit's
+// defaults (sim/driver/load/default_table.h). Both throw ConfigError, which begins with `place`.
+
+// Removes the kit from `scenario`, if it has one, and adds the check of the history. Returns the
+// kit with all its fields set.
+std::optional<servers::wire::Kit> take_kit(Scenario& scenario, std::string_view place);
+
+void add_clients_of_kit(const servers::wire::Kit& kit, Scenario& scenario, std::string_view place);
 
 }  // namespace seedbed::programs

@@ -154,17 +154,16 @@ std::string_view first_token(std::string_view text) {
   return tokens.empty() ? std::string_view() : tokens.front().text;
 }
 
-std::optional<std::string> place_of_name(std::string_view text, std::string_view name,
-                                         std::string_view place) {
+std::optional<TextPosition> position_of_name(std::string_view text, std::string_view name) {
   size_t to_skip = 0;  // for a name such as "no_rows[2]"
   if (const size_t bracket = name.find('['); bracket != std::string_view::npos) {
     std::from_chars(name.data() + bracket + 1, name.data() + name.size(), to_skip);
     name = name.substr(0, bracket);
   }
-  std::optional<std::string> found;
+  std::optional<TextPosition> found;
   for (const TextToken& token : tokens_in(text)) {
     if (token.text != name) continue;
-    found = fmt::format("{}:{}:{}", place, token.line, token.column);
+    found = {.line = static_cast<size_t>(token.line), .column = static_cast<size_t>(token.column)};
     if (to_skip-- == 0) break;
   }
   return found;

@@ -27,9 +27,16 @@ void edit_blocks(std::string& text, std::string_view name,
 // The first word or symbol outside of comments; empty if there is none.
 std::string_view first_token(std::string_view text);
 
-// "place:line:column" of the first token that equals `name`.
-std::optional<std::string> place_of_name(std::string_view text, std::string_view name,
-                                         std::string_view place);
+// Both count from 1.
+struct TextPosition {
+  size_t line = 1;
+  size_t column = 1;
+};
+
+// Of the first token that equals `name`.
+std::optional<TextPosition> position_of_name(std::string_view text, std::string_view name);
+// Of a field of a scenario, as field_place.h describes it.
+TextPosition position_of_field(std::string_view text, std::string_view field);
 
 // An error message that names a brace which is never closed; empty if all braces are closed.
 std::string unclosed_brace(std::string_view text, std::string_view place);

@@ -15,6 +15,7 @@
 #include "sim/compose/translation.h"
 #include "sim/core/check.h"
 #include "sim/core/hash.h"
+#include "sim/driver/load/readers.h"
 
 namespace seedbed::compose_file {
 namespace {
@@ -116,8 +117,11 @@ TEST(ComposeFuzz, TranslatesOrRefusesEachMutation) {
         << (round % 5 == 0 && round > 0 ? mutator.mutated(kVariablesText) : kVariablesText);
     try {
       Warnings warnings;
-      const Tree fields = translate(read_project({folder / "compose.yaml"}, {}), folder, warnings);
-      ScenarioText(fields, protocols.front()).parse("fuzz", protocols);
+      const Tree fields =
+          translate(read_project({folder / "compose.yaml"}, {}), folder, warnings).fields;
+      Draft draft = read_translation({fields, protocols.front()}, "fuzz", {.protocols = protocols});
+      draft.source = Draft::Source::kCompose;
+      complete_draft(draft, {});
       ++accepted;
     } catch (const ConfigError& error) {
       const std::string message = error.what();
@@ -143,7 +147,7 @@ TEST(ComposeFuzz, AnyDockerfileIsRead) {
     std::erase(text, '\xff');  // another encoding is refused
     std::ofstream(folder / "Dockerfile") << text;
     Warnings warnings;
-    const Tree fields = translate(project, folder, warnings);
+    const Tree fields = translate(project, folder, warnings).fields;
     with_variables += fields["role"].children().front()["env"].is_null() ? 0 : 1;
   }
   remove_all(folder);

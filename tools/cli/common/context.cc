@@ -2,23 +2,22 @@
 
 #include <fmt/format.h>
 
+#include "sim/history/printable.h"
 #include "tools/cli/common/interrupt.h"
 #include "tools/cli/common/progress.h"
-#include "tools/cli/common/selection.h"
 
 namespace seedbed {
 
 DriverContext Context::driver(bool is_quiet) const {
-  DriverContext driver{
-      .protocols = protocols, .revision = program.revision, .interrupted = interrupted};
-  driver.load_scenario = [this](const ScenarioRequest& request) {
-    const Selection selection =
-        select(*this, {.settings = request.settings, .made_up_secrets = request.made_up_secrets},
-               request.wanted);
-    return PresentScenario{selection.scenario, selection.lacks_env_file};
-  };
+  DriverContext driver{.protocols = protocols,
+                       .revision = program.revision,
+                       .scenario_directories = scenario_directories(),
+                       .interrupted = interrupted};
   driver.warn = [this](std::string_view sentence) {
-    fmt::print(stderr, "{}: warning: {}\n", program.name, sentence);
+    fmt::print(stderr, "{}: warning: {}\n", program.name, printable(sentence));
+  };
+  driver.note = [this](std::string_view sentence) {
+    fmt::print(stderr, "{}: note: {}\n", program.name, printable(sentence));
   };
   if (is_quiet) return driver;
   driver.announce = [this](std::string_view step) {

@@ -10,6 +10,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <vector>
 
 #include "sim/driver/driver_context.h"
 #include "sim/driver/load/scenario_files.h"
@@ -39,6 +40,7 @@ struct Context {
   }
   // Scenarios that are found by name. `replacement`, if given, is the only directory.
   ScenarioFiles scenario_files(const std::optional<std::string>& replacement) const;
+  std::vector<ScenarioDirectory> scenario_directories() const;
   // It refers to this object. Unless `is_quiet`, it shows progress on stderr.
   DriverContext driver(bool is_quiet = false) const;
 };

@@ -11,4 +11,7 @@ namespace seedbed {
 // Empty for a built-in protocol.
 ScenarioOrigin origin_of(const Selection& selection);
 
+// The part of a request that origin_of() needs. A hunt's store has it only as Selection::options.
+LoadRequest request_of_stored_options(std::string_view options);
+
 }  // namespace seedbed

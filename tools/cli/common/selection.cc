@@ -2,23 +2,9 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
-#include <cctype>
+#include <utility>
 
-#include "sim/child/command.h"
 #include "sim/child/secrets/secrets.h"
-#include "sim/core/check.h"
-#include "sim/core/strings.h"
-#include "sim/driver/load/named_programs.h"
-#include "sim/driver/load/named_secrets.h"
-#include "sim/driver/load/program_files.h"
-#include "sim/explore/campaign/detection.h"
-#include "sim/run/gaps/futile_faults.h"
-#include "sim/run/plan/clients_only.h"
-#include "sim/run/plan/subject.h"
-#include "sim/run/roles/drawn_settings.h"
-#include "sim/run/roles/program_roles.h"
-#include "tools/cli/common/scenario_source.h"
 #include "tools/cli/common/verb.h"
 
 namespace seedbed {
@@ -54,132 +40,51 @@ void SelectionArguments::add_clients_only_to(CLI::App& verb) {
 
 namespace {
 
-void reduce_to_client_checks(Selection& selection) {
-  keep_client_checks(selection.scenario);
-  selection.options += " --clients-only";
-  if (checks_asked(selection.scenario).empty()) {
-    throw ConfigError(
-        fmt::format("{}: no check of it goes by what clients see", selection.scenario.name));
-  }
+// A shell may have put the values of secrets into the arguments.
+LoadRequest concealed_request(LoadRequest request) {
+  if (request.command) request.command = concealed(*request.command);
+  for (std::string& setting : request.settings) setting = concealed(setting);
+  return request;
 }
 
-// Prints warnings about doubtful settings to stderr. The run continues.
-void warn_of_doubts(const Scenario& scenario, const SelectionArguments& arguments,
-                    const LoadedScenario& loaded, const Context& context) {
-  for (const Doubt& doubt : doubts_about(scenario)) {
-    const std::string name = doubt.field.substr(0, doubt.field.find('['));
-    const bool typed =
-        std::any_of(arguments.settings.begin(), arguments.settings.end(),
-                    [&](const std::string& setting) { return setting.starts_with(name); });
-    fmt::print(stderr, "{}: warning: {}: {}\n", context.program.name,
-               typed ? "--set" : loaded.place_of(doubt.field), doubt.what);
-  }
+std::string changes_text(const LoadRequest& request) {
+  std::string text;
+  for (const std::string& setting : request.settings) text += " --set " + shell_word(setting);
+  if (request.images) text += " --images";
+  return text;
 }
 
-// A command from a scenario file runs in that file's folder; --command runs in the current one.
-void locate_command(const SelectionArguments& arguments, const std::filesystem::path& file,
-                    Selection& selection) {
-  run::Scenario& data = selection.scenario.data;
-  locate_programs(data, file.parent_path());
-  if (arguments.command) {
-    data.set_command(*arguments.command);
-    data.clear_directory();
-    selection.options += " --command " + shell_word(*arguments.command);
-    if (data.command().empty()) throw ConfigError("--command is empty: name a program");
-    validate(selection.scenario, "--command");
-  }
-  if (arguments.real_time) {
-    data.set_real_time(true);
-    selection.options += " --real-time";
-  }
-}
-
-void draw_settings_of_templates(Scenario& scenario, const LoadedScenario& loaded) {
-  imply_settings(scenario, Templates::kRead);
-  if (const std::optional<Objection> unused = objection_to_settings(scenario))
-    throw ConfigError(fmt::format("{}: {}", loaded.place_of(unused->field), unused->what));
-}
-
-void choose_level(const SelectionArguments& arguments, Selection& selection) {
-  if (!arguments.level) return;
-  std::string level = *arguments.level;
-  if (level != "auto" && level != "supervised" && level != "unmodified")
-    throw ConfigError(fmt::format("--level {}: expected auto, supervised or unmodified", level));
-  if (!subject_of(selection.scenario).is_users_code)
-    throw ConfigError("--level is for programs: name one with --command");
-  if (selection.scenario.data.real_time())
-    throw ConfigError("--level and --real-time do not go together: real time is a level");
-  selection.options += " --level " + level;
-  set_field(selection.scenario, "options.supervision.level=" + ascii_upper(level));
-}
-
-void require_runnable(const run::Scenario& data, const SelectionArguments& arguments,
-                      const LoadedScenario& loaded) {
-  if (!names_programs(data) && data.real_time())
-    throw ConfigError("real time is for programs: name one with --command");
-  for (const auto& [field, command] : commands_of(data)) {
-    if (field != "command") continue;
-    const std::string complaint =
-        complaint_about({.line = command.line, .directory = command.directory});
-    if (complaint.empty()) continue;
-    throw ConfigError(
-        fmt::format("{}: {}", arguments.command ? "--command" : loaded.place_of(field), complaint));
-  }
-  if (const std::optional<Objection> missing = missing_for_roles(data)) {
-    throw ConfigError(fmt::format("{}: {}", loaded.place_of(missing->field), missing->what));
-  }
+std::string options_text(const LoadRequest& request) {
+  std::string text;
+  if (request.mutant) text += " --mutant " + shell_word(*request.mutant);
+  if (request.command) text += " --command " + shell_word(*request.command);
+  if (request.real_time) text += " --real-time";
+  if (request.level) text += " --level " + *request.level;
+  return text + changes_text(request) + (request.clients_only ? " --clients-only" : "");
 }
 
 }  // namespace
 
-Selection select(const Context& context, const SelectionArguments& typed,
+Selection select(const Context& context, const SelectionArguments& arguments,
                  const std::string& wanted) {
-  // A shell may have put the values of secrets there.
-  SelectionArguments arguments = typed;
-  if (arguments.command) arguments.command = concealed(*arguments.command);
-  for (std::string& setting : arguments.settings) setting = concealed(setting);
-  if (arguments.images) arguments.settings.emplace_back(kImagesSetting);
+  const LoadRequest request = concealed_request(arguments);
   const ScenarioFile file = context.scenario_files(arguments.directory).find(wanted);
-  const std::string place =
-      file.path.lexically_normal().lexically_proximate(std::filesystem::current_path()).string();
-  const LoadedScenario loaded =
-      load_scenario_file(file, place, context, arguments.settings, arguments.made_up_secrets);
-  Selection selection{.scenario = loaded.scenario,
-                      .optional_faults = loaded.optional_faults,
-                      .lacks_env_file = loaded.lacks_env_file};
-  selection.file = file.path.string();
-  selection.settings = arguments.settings;
-  const std::string& where = file.found_from_everywhere ? file.name : file.path.string();
-  selection.program = shell_word(context.command());
-  selection.where = shell_word(where);
-  if (arguments.mutant) {
-    set_mutant(selection.scenario, *arguments.mutant);
-    selection.options = " --mutant " + shell_word(*arguments.mutant);
-  }
-  locate_command(arguments, place, selection);
-  choose_level(arguments, selection);
-  std::vector<std::string> unapplied = arguments.settings;
-  std::erase_if(unapplied, is_applied_by_loading);
-  set_fields(selection.scenario, unapplied);
-  for (const std::string& setting : arguments.settings) {
-    if (!selection.changes.empty()) selection.changes += ' ';
-    selection.changes += setting == kImagesSetting ? "--images" : "--set " + shell_word(setting);
-  }
-  if (!selection.changes.empty()) selection.options += ' ' + selection.changes;
-  if (arguments.clients_only) reduce_to_client_checks(selection);
-  selection.arguments = selection.where + selection.options;
-  if (!subject_of(selection.scenario).has_own_io) {
-    require_runnable(selection.scenario.data, arguments, loaded);
-  } else if (const std::optional<Objection> missing = missing_for_servers(selection.scenario)) {
-    throw ConfigError(fmt::format("{}: {}", loaded.place_of(missing->field), missing->what));
-  }
-  draw_settings_of_templates(selection.scenario, loaded);
-  excuse_default_faults(selection.scenario, selection.optional_faults);
-  note_obstacle(selection.scenario);
-  require_secrets(selection.scenario);
-  if (!names_of_secrets().empty()) treat_as_public(to_text(selection.scenario));
-  warn_of_doubts(selection.scenario, arguments, loaded, context);
-  return selection;
+  const DriverContext driver = context.driver();
+  const auto draft = std::make_shared<const Draft>(read_draft(file, request, driver));
+  LoadedScenario loaded = load_draft(*draft, request);
+  warn_of_doubts(loaded.scenario, *draft, request, driver);
+  const std::string where = shell_word(file.found_from_everywhere ? file.name : file.path.string());
+  return {.scenario = std::move(loaded.scenario),
+          .program = shell_word(context.command()),
+          .arguments = where + options_text(request),
+          .changes = changes_text(request).erase(0, 1),
+          .where = where,
+          .options = options_text(request),
+          .file = file.path.string(),
+          .optional_faults = std::move(loaded.optional_faults),
+          .lacks_env_file = loaded.lacks_env_file,
+          .request = request,
+          .draft = draft};
 }
 
 std::string Selection::reproduce(uint64_t seed) const {

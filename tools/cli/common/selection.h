@@ -2,28 +2,21 @@
 // asks for the same again.
 #pragma once
 
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "sim/driver/files/shell_words.h"
-#include "sim/run/scenario.h"
+#include "sim/driver/load/loader.h"
 #include "tools/cli/common/context.h"
 
 namespace seedbed {
 
 // As typed.
-struct SelectionArguments {
-  std::optional<std::string> mutant;
-  std::vector<std::string> settings;
+struct SelectionArguments : LoadRequest {
   std::optional<std::string> directory;  // --scenarios
-  std::optional<std::string> command;
-  bool real_time = false;
-  std::optional<std::string> level;
-  bool clients_only = false;
-  bool images = false;
-  Variables made_up_secrets{};  // of kept reproducers; not typed
 
   void add_to(CLI::App& verb);
   // For the verbs that judge runs.
@@ -39,9 +32,10 @@ struct Selection {
   std::string where{};                         // "raft/partitions": the first of the arguments
   std::string options{};                       // " --mutant ... --set ...": the others
   std::string file{};                          // of the scenario, as an absolute path
-  std::vector<std::string> settings{};         // of --set
   std::vector<std::string> optional_faults{};  // that the loader added; they need not fire
-  bool lacks_env_file = false;                 // see PresentScenario
+  bool lacks_env_file = false;                 // see LoadedScenario
+  LoadRequest request{};
+  std::shared_ptr<const Draft> draft{};  // to load it with other settings; null if it is of a store
 
   // The command that runs this seed again.
   std::string reproduce(uint64_t seed) const;

@@ -17,6 +17,7 @@
 #include "sim/core/check.h"
 #include "sim/driver/files/reproducer_files.h"
 #include "sim/driver/flaky/go_test_binary.h"
+#include "sim/driver/load/loader.h"
 #include "sim/driver/load/named_programs.h"
 #include "sim/driver/load/named_secrets.h"
 #include "sim/programs/plan/options.pb.h"
@@ -27,22 +28,6 @@
 namespace seedbed {
 namespace {
 
-// The time limit is above that of `go test`, whose own report is better. The node ends the run
-// long before it has settled. On the date, no week, month or season begins.
-constexpr std::string_view kExecScenario = R"(
-  description: "a command under seedbed exec"
-  protocol: "servers"
-  command: "true"
-  role { name: "command" }
-  clocks { start_date: "2024-05-14T10:23:17" }
-  faults { begin_ms: 0 end_ms: 900000 }
-  limits { settle_ms: 86400000 events: 1000000000 }
-  options {
-    exec { time_limit_ms: 900000 output_limit_mib: 256 seeds_per_start: 20 }
-    step_limit_ms: 120000
-    memory_limit_mib: 16384
-    supervision { stall_percent: 90 }
-  })";
 constexpr size_t kMaxExecInputBytes = size_t{64} << 20;
 
 // A secret that no variable holds cannot become a reference.
@@ -128,23 +113,34 @@ std::vector<std::string> exec_settings(const ExecArguments& arguments) {
   return settings;
 }
 
-}  // namespace
-
-void apply_exec_arguments(Scenario& scenario, const ExecArguments& arguments) {
+void set_command_and_paths(Scenario& scenario, const ExecArguments& arguments) {
   if (!arguments.command.empty()) set_exec_command(scenario.data, arguments.command);
   for (const std::string& path : arguments.shared_paths) {
     if (path.empty()) throw ConfigError("--shared-path is empty: name a file or a folder");
     programs::options_of_servers(scenario)->mutable_supervision()->add_shared_path(path);
   }
-  set_fields(scenario, exec_settings(arguments));
+}
+
+void set_exec_input(Scenario& scenario, const ExecArguments& arguments) {
   if (const auto input = exec_input(arguments))
     programs::options_of_servers(scenario)->mutable_exec()->set_input(concealed(*input));
+}
+
+}  // namespace
+
+void apply_exec_arguments(Scenario& scenario, const ExecArguments& arguments) {
+  set_command_and_paths(scenario, arguments);
+  set_fields(scenario, exec_settings(arguments));
+  set_exec_input(scenario, arguments);
   require_secrets(scenario);
 }
 
 Scenario exec_scenario(const ExecArguments& arguments, const Context& context) {
-  Scenario scenario = parse_scenario(kExecScenario, "exec", "exec", context.protocols);
-  apply_exec_arguments(scenario, arguments);
+  Draft draft = draft_of_exec(context.driver());
+  set_command_and_paths(draft.scenario, arguments);
+  Scenario scenario = complete_draft(draft, {.settings = exec_settings(arguments)}).scenario;
+  set_exec_input(scenario, arguments);
+  require_secrets(scenario);
   return scenario;
 }
 

@@ -21,6 +21,7 @@
 #include "sim/run/plan/clients_only.h"
 #include "tools/cli/common/context.h"
 #include "tools/cli/common/interrupt.h"
+#include "tools/cli/common/scenario_origin.h"
 #include "tools/cli/common/verb.h"
 #include "tools/cli/hunt/arguments.h"
 #include "tools/cli/hunt/outcome.h"
@@ -86,6 +87,7 @@ Selection command_line_of(const explore::HuntPlan::Target& target, const Context
     if (!target.changes().empty()) selection.options += ' ' + target.changes();
   }
   selection.arguments = selection.where + selection.options;
+  selection.request = request_of_stored_options(selection.options);
   return selection;
 }
 

@@ -3,10 +3,11 @@
 
 #include "sim/driver/files/bundles.h"
 #include "sim/driver/flaky/suite/rebuild.h"
+#include "sim/driver/load/completion.h"
+#include "sim/driver/load/readers.h"
 #include "tools/cli/bundle/verb.h"
 #include "tools/cli/check/history.h"
 #include "tools/cli/common/partial_program.h"
-#include "tools/cli/common/scenario_source.h"
 #include "tools/cli/compose/files.h"
 #include "tools/cli/coverage/code_coverage.h"
 #include "tools/cli/exec/command.h"
@@ -31,15 +32,16 @@ int verify_certificate(const std::string&, const std::optional<std::string>&, bo
   throw PartsNotLinked();
 }
 
-LoadedScenario load_compose_scenario(const ScenarioFile&, const Context&, TypedSettings,
-                                     const Variables&) {
+Draft read_compose_file(const ScenarioFile&, const LoadRequest&, const DriverContext&) {
   throw PartsNotLinked();
 }
 
-LoadedScenario load_json_scenario(const ScenarioFile&, const std::string&, const Context&,
-                                  TypedSettings) {
+Draft read_json_file(const ScenarioFile&, const std::string&, const DriverContext&) {
   throw PartsNotLinked();
 }
+
+// A text file of a protocol without programs has nothing to complete.
+std::vector<std::string> complete(Draft&, const Adjustments&) { return {}; }
 
 int print_compose_project(const ComposeArguments&, const Context&) { throw PartsNotLinked(); }
 

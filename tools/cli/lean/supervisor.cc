@@ -1,7 +1,6 @@
-// Stand-ins for sim/guest, sim/image, sim/programs/plan and sim/compose. No protocol of a lean
+// Stand-ins for sim/guest, sim/image and sim/programs/plan. No protocol of a lean
 // program runs programs. The functions that every scenario reaches answer as they do for a scenario
 // without programs. The others throw.
-#include "sim/compose/host_databases.h"
 #include "sim/guest/catalogue/catalogue.h"
 #include "sim/guest/environment.h"
 #include "sim/guest/file_tree.h"
@@ -13,7 +12,6 @@
 #include "sim/image/image.h"
 #include "sim/image/store.h"
 #include "sim/programs/plan/program_plan.h"
-#include "sim/programs/plan/server_kit.h"
 #include "tools/cli/common/partial_program.h"
 
 namespace seedbed::guest {
@@ -53,15 +51,5 @@ Account account_of(const std::string&, const guest::PackedFiles&) { throw PartsN
 namespace seedbed::programs {
 
 ProgramPlan plan_of(const run::Scenario&, const google::protobuf::Message*) { return {}; }
-std::vector<std::string> expand_server_kit(Scenario&, std::span<const std::string>,
-                                           std::string_view) {
-  return {};
-}
 
 }  // namespace seedbed::programs
-
-namespace seedbed::compose_file {
-
-void add_host_databases(Scenario&, const std::filesystem::path&, const Place&) {}
-
-}  // namespace seedbed::compose_file

@@ -134,7 +134,7 @@ Mark mark_design(const Course& course, const Attempt& attempt, const Part& part,
   Scenario scenario;
   try {
     std::vector<run::Component> components;
-    if (place_of_name(text, "component", place)) {
+    if (position_of_name(text, "component")) {
       const Scenario design = parse_scenario(text, place, place, course.context().protocols);
       components = components_for(part.component(), design.data);
     }

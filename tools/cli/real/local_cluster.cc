@@ -50,7 +50,8 @@ real::ServerCommand server_command(const Context& context, const Selection& sele
                                   "--seed=" + seed_text(cluster.seed)};
   if (cluster.verbose) common.emplace_back("--verbose");
   if (!selection.scenario.mutant.empty()) common.push_back("--mutant=" + selection.scenario.mutant);
-  for (const std::string& setting : selection.settings) common.push_back("--set=" + setting);
+  for (const std::string& setting : selection.request.settings)
+    common.push_back("--set=" + setting);
   return [common](NodeId server) {
     std::vector<std::string> words = common;
     words.push_back(fmt::format("--node={}", number(server)));

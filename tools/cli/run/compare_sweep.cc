@@ -63,7 +63,8 @@ class SweepCommand {
       protocols.push_back(scenarios.back().protocol);
     }
     result_.options = selections_.front().options + set_options(arguments.selection.settings);
-    result_.grid = make_sweep_grid(scenarios, std::move(axes), arguments.selection.settings);
+    result_.grid = make_sweep_grid(scenarios, std::move(axes), arguments.selection.settings,
+                                   [this](SweepPoint& point) { load_point(point); });
     for (const Metric& metric : result_.metrics) require_declared(metric, protocols);
     if (arguments.plot && series_count(result_.grid) > kMaxChartSeries) {
       throw ConfigError(fmt::format(
@@ -92,6 +93,14 @@ class SweepCommand {
   }
 
  private:
+  // The defaults may follow from the assignments, so each point is completed anew.
+  void load_point(SweepPoint& point) const {
+    const Selection& selection = selections_[point.origin];
+    LoadRequest request = selection.request;
+    request.settings = point.assignments;
+    point.scenario = load_draft(*selection.draft, request).scenario;
+  }
+
   void warn(std::string_view text) const {
     fmt::print(stderr, "{}: warning: {}\n", context_.program.name, plain(text));
   }

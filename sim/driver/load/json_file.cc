@@ -1,16 +1,14 @@
-// Loads a scenario from JSON. Its values become a Tree, and then text, as a Compose file's do.
+// Reads a scenario from JSON. Its values become a Tree, and then text, as a Compose file's do.
 #include <fmt/format.h>
 
 #include <algorithm>
 
 #include "sim/child/secrets/secrets.h"
-#include "sim/compose/default_faults.h"
 #include "sim/compose/scenario_text.h"
+#include "sim/driver/load/readers.h"
 #include "sim/history/formats/bad_input.h"
 #include "sim/history/formats/jepsen/edn_parser.h"
 #include "sim/history/formats/utf8.h"
-#include "sim/run/text/unvalidated_scenario.h"
-#include "tools/cli/common/scenario_source.h"
 
 namespace seedbed {
 namespace {
@@ -96,28 +94,41 @@ class JsonTreeReader {
   compose_file::Place place_;  // of offset_
 };
 
+Draft::Json::Defaults defaults_named(const Tree& wanted) {
+  if (wanted.is_null()) return Draft::Json::Defaults::kNone;
+  if (wanted.text() == "faults") return Draft::Json::Defaults::kFaults;
+  if (wanted.text() == "times") return Draft::Json::Defaults::kTimes;
+  wanted.refuse(R"(expected "faults" or "times")");
+}
+
+void collect_keys(const Tree& object, const std::string& prefix, FieldPaths& keys) {
+  if (!object.is_mapping()) return;
+  for (const Tree& entry : object.entries()) {
+    keys.insert(prefix + entry.key);
+    collect_keys(entry, prefix + entry.key + ".", keys);
+  }
+}
+
 }  // namespace
 
-LoadedScenario load_json_scenario(const ScenarioFile& file, const std::string& place,
-                                  const Context& context, TypedSettings settings) {
+Draft read_json_file(const ScenarioFile& file, const std::string& place,
+                     const DriverContext& context) {
   using compose_file::ScenarioText;
   constexpr std::string_view kManual = "docs/reference/scenarios.md";
   Tree fields = JsonTreeReader(concealed(plain_text(read_file(file.path))), place).read_object();
-  const std::vector<std::string> required = fields["required_faults"].texts();
-  std::vector<std::string> optional_faults = compose_file::add_default_faults(fields);
+  Draft::Json json{.defaults = defaults_named(fields["defaults"]),
+                   .required_faults = fields["required_faults"].texts()};
+  fields.erase_if(
+      [](const Tree& entry) { return entry.key == "defaults" || entry.key == "required_faults"; });
   // The other fields decide the protocol, and so the type of the options.
   const Scenario without_options =
-      ScenarioText(fields, nullptr, kManual).parse_with(context.protocols, [&](auto text, auto at) {
-        return parse_unvalidated_scenario(text, file.name, at, context.protocols);
-      });
-  const ScenarioText whole(fields, without_options.protocol, kManual);
-  const auto load = [&](auto text, auto at) {
-    return load_scenario_text(text, file, at, context, settings, optional_faults);
-  };
-  Scenario scenario = whole.parse_with(context.protocols, load);
-  for (const std::string& fault : required) std::erase(optional_faults, fault);
-  return {std::move(scenario), [whole](std::string_view field) { return whole.place_of(field); },
-          std::move(optional_faults)};
+      ScenarioText(fields, nullptr, kManual).parse(file.name, context.protocols);
+  Draft draft =
+      read_translation(ScenarioText(fields, without_options.protocol, kManual), file.name, context);
+  collect_keys(fields, "", json.keys);
+  draft.source = Draft::Source::kJson;
+  draft.json = std::move(json);
+  return draft;
 }
 
 }  // namespace seedbed

@@ -1,15 +1,14 @@
-#include "sim/programs/plan/default_faults.h"
+#include "sim/driver/load/default_faults.h"
 
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <cstdint>
 #include <utility>
 
 #include "sim/run/defaults.h"
 #include "sim/run/roles/program_roles.h"
 
-namespace seedbed::programs {
+namespace seedbed {
 namespace {
 
 struct DefaultDose {
@@ -31,7 +30,8 @@ struct TimeScale {
 
 class DefaultFaults {
  public:
-  DefaultFaults(run::Scenario& data, const StatedFields& stated) : data_(data), stated_(stated) {
+  DefaultFaults(run::Scenario& data, const LongerRuns& longer_runs)
+      : data_(data), longer_runs_(longer_runs) {
     for (const run::Role& role : data.role()) {
       if (!role.client() && count_of(role) > 1) replicated_.push_back(&role);
     }
@@ -78,7 +78,7 @@ class DefaultFaults {
           add_variant(draw, {5, 200'000, 180'000, {70'000, 130'000}}, {"partition"});
       split.add_set("faults.long_outage.role=" + role->name());
       split.add_set("faults.long_outage.peer=" + role->name());
-      if (!stated_.operations && !data_.workload().vary())
+      if (longer_runs_.may_add_operations && !data_.workload().vary())
         split.add_set(fmt::format("workload.operations={}",
                                   2 * VALUE_OR_DEFAULT(data_.workload(), operations)));
     }
@@ -121,7 +121,7 @@ class DefaultFaults {
     variant.set_weight(scale.weight);
     variant.add_set(
         fmt::format("faults.end_ms={}", int64_t{scale.end_ms} + data_.faults().begin_ms()));
-    if (!stated_.bounds && scale.progress_ms > data_.limits().progress_ms()) {
+    if (longer_runs_.may_raise_bounds && scale.progress_ms > data_.limits().progress_ms()) {
       variant.add_set(fmt::format("limits.progress_ms={}", scale.progress_ms));
       if (data_.limits().has_finish_ms())
         variant.add_set(fmt::format("limits.finish_ms={}",
@@ -137,40 +137,43 @@ class DefaultFaults {
   }
 
   run::Scenario& data_;
-  const StatedFields& stated_;
+  const LongerRuns& longer_runs_;
   std::vector<const run::Role*> replicated_;
 };
 
 }  // namespace
 
-StatedFields::StatedFields(const run::Scenario& data, std::span<const std::string> settings) {
-  const auto is_set = [&](const char* path) {
-    return std::ranges::any_of(settings, [&](const auto& one) { return one.starts_with(path); });
-  };
-  const run::Limits& limits = data.limits();
-  fault_times = data.faults().has_end_ms() || data.faults().has_long_outage() ||
-                is_set("faults.end_ms") || is_set("faults.long_outage") || is_set("faults.dose");
-  // Beside look_again_ms, a bound only says when the first look is.
-  bounds = (!limits.has_look_again_ms() &&
-            (limits.has_progress_ms() || limits.has_finish_ms() || limits.has_settle_ms())) ||
-           is_set("limits.progress_ms") || is_set("limits.finish_ms") || is_set("limits.settle_ms");
-  operations = data.workload().has_operations() || is_set("workload.operations");
-}
-
-std::vector<std::string> expand_default_faults(run::Scenario& data, const StatedFields& stated) {
-  if (!data.faults().defaults()) return {};
+std::vector<std::string> expand_default_faults(run::Scenario& data, const LongerRuns& longer_runs) {
   run::Faults& faults = *data.mutable_faults();
   faults.clear_defaults();
-  constexpr int kMaxBeginMs = 86'400'000;
-  if (!faults.has_end_ms()) faults.set_end_ms(std::min(faults.begin_ms(), kMaxBeginMs) + 12'000);
   const auto own = std::exchange(*faults.mutable_dose(), {});
-  DefaultFaults defaults(data, stated);
+  DefaultFaults defaults(data, longer_runs);
   defaults.add_doses();
-  if (!stated.fault_times) defaults.add_longer_runs();
+  if (longer_runs.are_wanted) defaults.add_longer_runs();
   faults.mutable_dose()->MergeFrom(own);
   std::vector<std::string> kinds;
   for (const run::Dose& dose : faults.dose()) kinds.push_back(dose.fault());
   return kinds;
 }
 
-}  // namespace seedbed::programs
+std::vector<std::string> add_doses_of_nodes(run::Scenario& data) {
+  std::vector<std::string> kinds;
+  for (const auto& [fault, slots] : {std::pair{"crash", 3}, {"pause", 2}, {"partition", 2}}) {
+    run::Dose& dose = *data.mutable_faults()->add_dose();
+    dose.set_fault(fault);
+    dose.set_slots(slots);
+    kinds.emplace_back(fault);
+  }
+  return kinds;
+}
+
+void add_doses_of_outside_hosts(run::Scenario& data, std::span<const std::string> roles) {
+  for (const std::string& role : roles) {
+    run::Dose& dose = *data.mutable_faults()->add_dose();
+    dose.set_fault("http_error");
+    dose.set_role(role);
+    dose.set_slots(4);
+  }
+}
+
+}  // namespace seedbed

@@ -1,0 +1,1 @@
+seedbed_test(loader DEPENDS seedbed::driver seedbed::servers seedbed::maelstrom test_shell)

@@ -1,0 +1,5 @@
+services:
+  a: {image: example, command: sleep 100000, restart: always}
+  b: {image: example, command: sleep 100000, restart: always, scale: 3}
+x-seedbed:
+  clients: {user: sleep 1}
