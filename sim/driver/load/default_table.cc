@@ -62,8 +62,13 @@ bool checks_nothing_at_rest(const DefaultFacts& facts) {
   return !facts.options->check_health() && facts.options->no_rows().empty();
 }
 
+bool has_present_rules(const DefaultFacts& facts) {
+  return !has_earlier_defaults(facts.draft.scenario);
+}
+
 bool can_protect_first_starts(const DefaultFacts& facts) {
-  return std::ranges::all_of(facts.data().role(), [](const run::Role& role) {
+  return has_present_rules(facts) ||
+         std::ranges::all_of(facts.data().role(), [](const run::Role& role) {
            return role.client() || role.name() == kKitRole || !role.ready().empty();
          });
 }
@@ -150,8 +155,9 @@ constexpr DefaultRule kIfSetup{
     value_if<has_setup_and_no_times>};
 constexpr DefaultRule kIfNothingAtRest{"without `check_health` and `no_rows`",
                                        value_if<checks_nothing_at_rest>};
+constexpr DefaultRule kIfPresentRules{"from the rules `FOURTH` on", value_if<has_present_rules>};
 constexpr DefaultRule kIfProtectable{
-    "if each role of servers has `ready`",
+    "under earlier rules than `FOURTH`, only if each role of servers has `ready`",
     value_if<can_protect_first_starts>};
 constexpr DefaultRule kUnlessListed{"unless `faults.rate` has that fault", rate_unless_listed};
 constexpr DefaultRule kAfterBegin{"counted from `begin_ms`", time_after_begin};
@@ -200,6 +206,8 @@ constexpr DefaultRow kDefaultTable[] = {
     // Without any set-up, the faults would not wait for the services that depend on others.
     {kCompose, "setup", "true"},
     {kCompose, "limits.setup_ms", "", &kStartPeriods},
+    {kCompose, "options.data.file_system", "ext4", &kIfPresentRules},
+    {kCompose, "options.data.durable_first_start", "true", &kIfPresentRules},
 
     {kComposeWithoutKit, "faults.after_setup", "true"},
     {kComposeWithoutKit, "faults.end_ms", "12000", &kEndOfCompose},
