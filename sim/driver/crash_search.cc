@@ -9,6 +9,7 @@
 #include "sim/explore/expectation.h"
 #include "sim/explore/reproducer/replay/byte_comparison.h"
 #include "sim/explore/reproducer/replay/failure_identity.h"
+#include "sim/run/evidence/evidence_codec.h"
 #include "sim/run/gaps/gaps.h"
 #include "sim/run/plan/subject.h"
 #include "sim/run/simulation.h"
@@ -93,7 +94,8 @@ void try_crash_points(Scenario scenario, const CampaignOptions& options, CrashSe
   if (!counts.came_to_its_end) return;
   // The crashes are this hunt's own, so the scenario's faults need not fire.
   for (Gap& gap :
-       gaps_in(scenario.data, {.signs = totals.gap_signs, .faults = {}, .runs = counts.runs})) {
+       gaps_in(scenario.data,
+               {.counts = decode_evidence(totals.gap_signs), .faults = {}, .runs = counts.runs})) {
     gap.scenario = scenario.name;
     counts.add_gap(std::move(gap));
   }

@@ -21,8 +21,7 @@ bool note_missing_files(const Stage& stage, const DiskVolume& volume) {
   const std::string complaint =
       volume.complaint_about(stage.fault.files, stage.fault.kind == FaultKind::kBitRot);
   if (complaint.empty()) return false;
-  ++stage.programs->notes[fmt::format("{}: {}: {}", kNoFileMatchedProbe,
-                                      to_string(stage.fault.kind), complaint)];
+  ++stage.programs->missing_files[{to_string(stage.fault.kind), complaint}];
   return true;
 }
 

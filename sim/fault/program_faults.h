@@ -6,6 +6,8 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <string_view>
+#include <utility>
 #include <vector>
 
 #include "sim/core/hash.h"
@@ -53,7 +55,7 @@ constexpr bool is_member_change(FaultKind kind) {
   return kind == FaultKind::kAddServer || kind == FaultKind::kRemoveServer;
 }
 
-// A probe in ProgramFaults::notes, with a detail for each pattern.
+// The probe that reports ProgramFaults::missing_files.
 inline constexpr char kNoFileMatchedProbe[] = "servers.no_file_matched";
 
 class ProgramFaults {
@@ -90,9 +92,9 @@ class ProgramFaults {
 
   std::map<NodeId, ServerControl*> servers;
   MemberChanges* members = nullptr;  // null until the first server has started
-  // Probes without an event, with their counts. They are about faults that did not begin, which a
-  // replay lacks.
-  std::map<std::string, uint64_t> notes;
+  // How often a fault found no file to strike, by its name and the reason. There is no event for
+  // that, because a replay lacks the faults that did not begin.
+  std::map<std::pair<std::string_view, std::string>, uint64_t> missing_files;
   std::vector<NodeId> leaders;  // the nodes that claim to lead, the latest last
   // By the ids of their faults.
   std::map<uint32_t, Restart> restarts;

@@ -7,10 +7,10 @@
 
 #include "sim/core/join.h"
 #include "sim/fault/catalogue.h"
-#include "sim/run/gaps/gaps.h"
+#include "sim/run/evidence/evidence_codec.h"
+#include "sim/run/evidence/probe_codec.h"
 #include "sim/run/native/left_state.h"
 #include "sim/run/qualification.h"
-#include "sim/run/roles/hidden_crashes.h"
 
 namespace seedbed {
 namespace {
@@ -198,7 +198,10 @@ void drawn_configuration(Page& page, const RunResult& result) {
 }
 
 void omitted_operations(Page& page, const RunResult& result) {
-  const std::vector<std::string> omitted = omitted_operations_in(result.gap_signs);
+  const RunEvidence evidence = decode_evidence(result.gap_signs);
+  std::vector<std::string> omitted;
+  omitted.reserve(evidence.omitted_operations.size());
+  for (const auto& [name, runs] : evidence.omitted_operations) omitted.push_back(name);
   if (!omitted.empty()) page.item("omitted", join_with(omitted, ", "));
 }
 

@@ -7,22 +7,22 @@
 #include <utility>
 #include <vector>
 
+#include "sim/run/evidence/probe_codec.h"
 #include "sim/run/protocol.h"
 
 namespace seedbed {
 
 // The meaning of `probe`, if it qualifies verdicts and is among those `reached`. A probe may be
-// counted for each of its details apart, as "PROBE: DETAIL". These follow, with their counts.
+// counted for each of its details apart. These follow, with their counts.
 inline std::optional<std::string> qualification(
     const ProbeSpec& probe, const std::vector<std::pair<std::string, uint64_t>>& reached) {
   std::optional<std::string> sentence;
-  const std::string prefix = probe.name + ": ";
   for (const auto& [name, count] : reached) {
-    const bool has_detail = name.starts_with(prefix);
-    if (!probe.qualifies_verdict || count == 0 || (!has_detail && name != probe.name)) continue;
+    const std::optional<std::string_view> detail = detail_in(name, probe.name);
+    if (!probe.qualifies_verdict || count == 0 || (!detail && name != probe.name)) continue;
     sentence = sentence ? *sentence + "," : probe.meaning;
-    if (!has_detail) continue;
-    *sentence += " " + name.substr(prefix.size());
+    if (!detail) continue;
+    *sentence += " " + std::string(*detail);
     if (count > 1) *sentence += " (" + std::to_string(count) + " times)";
   }
   return sentence;

@@ -15,6 +15,8 @@
 #include "sim/run/branch/steering.h"
 #include "sim/run/components/components.h"
 #include "sim/run/defaults.h"
+#include "sim/run/evidence/evidence_codec.h"
+#include "sim/run/evidence/probe_codec.h"
 #include "sim/run/gaps/fault_commands.h"
 #include "sim/run/gaps/gaps.h"
 #include "sim/run/gaps/test_evidence.h"
@@ -63,13 +65,21 @@ bool faults_wait_for_setup(const run::Scenario& data) {
 }
 
 // Counts the faults of `plan` that could not begin, because the set-up was not over.
-void count_faults_due_in_setup(const FaultPlan& plan, const SetupPhase& phase, Tally& signs) {
+void count_faults_due_in_setup(const FaultPlan& plan, const SetupPhase& phase,
+                               RunEvidence& evidence) {
   for (const Fault& fault : plan.faults) {
     if (!fault.begin.by_time() || fault.begin.at + phase.origin() >= kStart + phase.length())
       continue;
-    const std::string_view name = info(fault.kind).name;
-    signs.emplace_back(gap_sign(GapSign::kDueInSetup, name), 1);
-    signs.emplace_back(gap_sign(GapSign::kSetupMs, name), phase.length() / 1ms);
+    FaultCounts& counts = evidence.faults[std::string(info(fault.kind).name)];
+    ++counts.due_in_setup;
+    counts.setup_time += std::chrono::floor<std::chrono::milliseconds>(phase.length());
+  }
+}
+
+void count_missing_files(const ProgramFaults& faults, Tally& probes) {
+  for (const auto& [key, times] : faults.missing_files) {
+    const FailedFault failed{.fault = key.first, .reason = key.second};
+    probes.emplace_back(name_with_detail(kNoFileMatchedProbe, detail_of(failed)), times);
   }
 }
 
@@ -734,10 +744,8 @@ void Simulation::report(RunResult& result) const {
   result.end_message = scheduler_.end_message();
   result.operations = tallies_->operations();
   result.probes = tallies_->probes(*scenario_.protocol);
-  if (subject_of(scenario_).has_own_io) {
-    for (const auto& note : setup_.views->get<ProgramFaults>()->notes)
-      result.probes.emplace_back(note);
-  }
+  if (subject_of(scenario_).has_own_io)
+    count_missing_files(*setup_.views->get<ProgramFaults>(), result.probes);
   for (const auto& checker : checkers_) add_results(result, *checker);
 
   result.faults = count_faults();
@@ -763,11 +771,15 @@ void Simulation::report(RunResult& result) const {
   if (const auto* progress = progress_of(scenario_, setup_)) progress->name_the_bound(result);
   excuse_by_timing(result, scenario_, setup_);
   withdraw_after_shortage(result, host_shortage());
-  if (faults_wait_for_setup(scenario_.data))
-    count_faults_due_in_setup(injector_->plan(), *setup_phase_, result.gap_signs);
-  if (subject_of(scenario_).has_own_io)
-    setup_.views->get<FaultCommands>()->add_signs(scenario_.data, result.gap_signs);
-  count_further_targets(setup_, injector_->applied(), result.gap_signs);
+  if (names_programs(scenario_.data)) {
+    RunEvidence evidence;
+    if (faults_wait_for_setup(scenario_.data))
+      count_faults_due_in_setup(injector_->plan(), *setup_phase_, evidence);
+    if (subject_of(scenario_).has_own_io)
+      setup_.views->get<FaultCommands>()->add_evidence(scenario_.data, evidence);
+    count_further_targets(setup_, injector_->applied(), evidence);
+    append_evidence(evidence, result.gap_signs);
+  }
   // A script may leave out faults and operations on purpose.
   if (script_ == nullptr) warn_of_gaps(result, scenario_.data);
 }

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "sim/run/availability/responsive_check.h"
+#include "sim/run/evidence/probe_codec.h"
 #include "sim/run/protocol.h"
 #include "sim/run/roles/unsimulated_use.h"
 
@@ -139,11 +140,10 @@ void choose_verdict(RunResult& result) {
 }
 
 void hint_at_certificate(RunResult& result) {
-  const std::string prefix = fmt::format("{}: ", kInvalidCertificateProbe);
-  const auto found = std::ranges::find_if(
-      result.probes, [&](const auto& probe) { return probe.first.starts_with(prefix); });
-  if (found == result.probes.end() || result.verdict == Verdict::kPass) return;
-  const std::string hint = fmt::format(" ({})", found->first.substr(prefix.size()));
+  if (result.verdict == Verdict::kPass) return;
+  const Tally remarks = counts_by_detail(result.probes, kInvalidCertificateProbe);
+  if (remarks.empty()) return;
+  const std::string hint = fmt::format(" ({})", remarks.front().first);
   result.reason += hint;
   for (CheckResult& check : result.checks) {
     if (check.name == result.reason_check) check.message += hint;
@@ -152,13 +152,10 @@ void hint_at_certificate(RunResult& result) {
 
 void withdraw_after_unsimulated_use(RunResult& result) {
   if (result.verdict != Verdict::kViolation && result.verdict != Verdict::kLiveness) return;
-  const std::string prefix = fmt::format("{}: ", kUnsimulatedUseProbe);
-  const auto use = std::ranges::find_if(
-      result.probes, [&](const auto& probe) { return probe.first.starts_with(prefix); });
-  if (use == result.probes.end()) return;
-  const std::string preface =
-      fmt::format("{}. Seedbed does not simulate that, which may explain this: ",
-                  use->first.substr(prefix.size()));
+  const Tally uses = counts_by_detail(result.probes, kUnsimulatedUseProbe);
+  if (uses.empty()) return;
+  const std::string preface = fmt::format(
+      "{}. Seedbed does not simulate that, which may explain this: ", uses.front().first);
   result.verdict = Verdict::kInconclusive;
   result.reason.insert(0, preface);
   for (CheckResult& check : result.checks) {

@@ -5,14 +5,13 @@
 
 #include <algorithm>
 #include <memory>
-#include <set>
 
 #include "protocols/servers/servers.pb.h"
 #include "sim/check/payload.h"
 #include "sim/programs/checks/records_view.h"
 #include "sim/programs/node/log_limits.h"
 #include "sim/programs/records/values.h"
-#include "sim/run/gaps/gaps.h"
+#include "sim/run/evidence/evidence_codec.h"
 #include "sim/run/roles/program_roles.h"
 #include "sim/world/log_line.pb.h"
 
@@ -70,16 +69,14 @@ class LogsCheck final : public programs::RecordsCheck {
   }
 
   Tally gap_signs() const override {
-    Tally signs;
-    for (const std::string& sentence : near_matches_)
-      signs.emplace_back(gap_sign(GapSign::kNearMatch, sentence), 1);
+    RunEvidence evidence = near_matches_;
     for (const Rule& rule : rules_) {
+      RoleCounts& counts = evidence.roles[rule.role];
       const bool is_about_notes = RE2::PartialMatch(kNoteOfExit, *rule.pattern);
-      signs.emplace_back(
-          gap_sign(is_about_notes ? GapSign::kSearchedNotes : GapSign::kSearchedLog, rule.role), 1);
-      if (!rule.role.empty()) signs.emplace_back(gap_sign(GapSign::kJudgedRole, rule.role), 1);
+      ++(is_about_notes ? counts.note_patterns : counts.log_patterns);
+      if (!rule.role.empty()) ++counts.judges;
     }
-    return signs;
+    return encode_evidence(evidence);
   }
 
  private:
@@ -96,10 +93,8 @@ class LogsCheck final : public programs::RecordsCheck {
     if (applies ? line.find(text) == std::string::npos || RE2::PartialMatch(line, *rule.pattern)
                 : !RE2::PartialMatch(line, *rule.pattern))
       return;
-    near_matches_.insert(
-        fmt::format("{} logged `{}`, but {}", role, programs::clean_name(text),
-                    applies ? "as a regular expression that pattern does not match its own text"
-                            : "that pattern only searches the log of " + rule.role));
+    NearMatchCounts& counts = near_matches_.roles[role].near_matches[programs::clean_name(text)];
+    (applies ? counts.literal_runs : counts.other_role_runs[rule.role]) = 1;
   }
 
   void judge(Rule& rule, const TraceEvent& event, const std::string& line) const {
@@ -120,7 +115,7 @@ class LogsCheck final : public programs::RecordsCheck {
   }
 
   std::vector<Rule> rules_;
-  std::set<std::string> near_matches_;
+  RunEvidence near_matches_;
   uint64_t cut_lines_ = 0;
 };
 

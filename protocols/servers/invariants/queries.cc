@@ -15,7 +15,7 @@
 #include "sim/programs/node/node_setup.h"
 #include "sim/programs/node/role_rules.h"
 #include "sim/programs/records/values.h"
-#include "sim/run/gaps/gaps.h"
+#include "sim/run/evidence/evidence_codec.h"
 #include "sim/run/plan/phases.h"
 #include "sim/run/roles/program_roles.h"
 
@@ -206,35 +206,34 @@ class QueriesCheck final : public programs::RecordsCheck {
   }
 
   Tally gap_signs() const override {
-    Tally signs;
+    RunEvidence evidence;
     for (int i = 0; i < std::ssize(results_); ++i) {
       const wire::Query& query = queries_of(run().setup())[i];
-      signs.emplace_back(gap_sign(GapSign::kQuery, results_[i].name), 1);
-      signs.emplace_back(gap_sign(GapSign::kJudgedRole, query.role()), 1);
+      ++evidence.queries[results_[i].name].declared;
+      ++evidence.roles[query.role()].judges;
       const auto tables = examined_->by_query.find(i);
       if (results_[i].status == CheckStatus::kViolation) {
-        signs.emplace_back(gap_sign(GapSign::kSeeingQuery, results_[i].name), 1);
+        ++evidence.queries[results_[i].name].seeing[""];
       } else if (examined_->pending.empty() && tables != examined_->by_query.end()) {
-        count_tables(query, tables->second, signs);
+        count_tables(query, tables->second, evidence);
       }
     }
-    return signs;
+    return encode_evidence(evidence);
   }
 
  private:
   static void count_tables(const wire::Query& query, const std::vector<QueriedTable>& tables,
-                           Tally& signs) {
+                           RunEvidence& evidence) {
     bool is_blind = selects_some_rows(query.sql(), tables);
     std::vector<std::string> names;
     for (const QueriedTable& table : tables) {
       is_blind &= !table.has_rows && !table.had_rows;
-      signs.emplace_back(
-          gap_sign(table.has_rows ? GapSign::kFilledTable : GapSign::kEmptyTable, table.name), 1);
+      TableCounts& counts = evidence.tables[table.name];
+      ++(table.has_rows ? counts.filled : counts.empty);
       if (std::ranges::count(names, table.name) == 0) names.push_back(table.name);
     }
-    signs.emplace_back(gap_sign(is_blind ? GapSign::kBlindQuery : GapSign::kSeeingQuery,
-                                name_of(query), join_with(names, ", ")),
-                       1);
+    QueryCounts& counts = evidence.queries[name_of(query)];
+    ++(is_blind ? counts.blind : counts.seeing)[join_with(names, ", ")];
   }
 
   std::shared_ptr<programs::LateLooks> looks_;

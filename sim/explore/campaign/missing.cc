@@ -6,6 +6,8 @@
 #include "sim/explore/campaign/campaign.h"
 #include "sim/explore/expectation.h"
 #include "sim/fault/catalogue.h"
+#include "sim/run/evidence/evidence_codec.h"
+#include "sim/run/evidence/probe_codec.h"
 #include "sim/run/gaps/futile_faults.h"
 #include "sim/run/gaps/gaps.h"
 #include "sim/run/rates.h"
@@ -100,17 +102,15 @@ void miss_configured(const Scenario& scenario, const ScenarioTotals& totals,
   }
 }
 
-// Reports faults that were tried and never fired. A run says why in the detail of a probe, as
-// "PROBE: FAULT: REASON", so a short hunt is enough.
+// Reports faults that were tried and never fired. A run says why in the detail of a probe, so a
+// short hunt is enough.
 void miss_failed(const Scenario& scenario, const ScenarioTotals& totals, std::vector<Gap>& gaps) {
   for (const auto& [fault, fired] : totals.faults) {
     if (fired > 0 || allows_silent_fault(scenario.data, fault)) continue;
-    Tally reasons;
+    TextCounts reasons;
     for (const ProbeSpec& probe : scenario.protocol->probes) {
-      const std::string prefix = fmt::format("{}: {}: ", probe.name, fault);
-      for (const auto& [name, count] : totals.probes) {
-        if (name.starts_with(prefix)) reasons.emplace_back(name.substr(prefix.size()), count);
-      }
+      for (const auto& [reason, count] : reasons_of_failed_fault(totals.probes, probe.name, fault))
+        reasons[reason] += count;
     }
     if (reasons.empty()) continue;
     gaps.push_back({.kind = Gap::Kind::kNoFault,
@@ -146,7 +146,8 @@ bool has_passed_runs(const ScenarioTotals& totals) {
 }
 
 GapEvidence evidence_in(const ScenarioTotals& totals) {
-  return {.signs = totals.gap_signs, .faults = totals.faults, .runs = totals.runs()};
+  return {
+      .counts = decode_evidence(totals.gap_signs), .faults = totals.faults, .runs = totals.runs()};
 }
 
 void miss_work(const Scenario& scenario, const ScenarioTotals& totals, std::vector<Gap>& gaps) {

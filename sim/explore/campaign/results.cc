@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <set>
 
-#include "sim/run/roles/hidden_crashes.h"
+#include "sim/run/evidence/probe_codec.h"
 
 namespace seedbed {
 

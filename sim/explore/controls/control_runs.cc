@@ -14,6 +14,7 @@
 
 #include "sim/explore/controls/calm_run.h"
 #include "sim/fault/catalogue.h"
+#include "sim/run/evidence/evidence_codec.h"
 #include "sim/run/gaps/gaps.h"
 #include "sim/run/plan/phases.h"
 #include "sim/run/plan/subject.h"
@@ -89,14 +90,10 @@ struct BusyTimes {
   Duration last_write{};
   Duration last_operation{};
 
-  void shorten_to(const Tally& signs) {
-    for (const auto& [name, time] :
-         {std::pair{kLastWrite, &last_write}, std::pair{kLastOperation, &last_operation}}) {
-      const auto found = std::ranges::find(signs, gap_sign(GapSign::kBusyUntilMs, name),
-                                           &Tally::value_type::first);
-      if (found != signs.end())
-        *time = std::min<Duration>(*time, std::chrono::milliseconds(found->second));
-    }
+  void shorten_to(const WriteCounts& writes) {
+    if (writes.last_write) last_write = std::min<Duration>(last_write, *writes.last_write);
+    if (writes.last_operation)
+      last_operation = std::min<Duration>(last_operation, *writes.last_operation);
   }
 };
 
@@ -122,27 +119,23 @@ class MissedRollbacks {
   MissedRollbacks(const run::Scenario& data, std::set<std::string> roles_at_risk)
       : data_(data), roles_at_risk_(std::move(roles_at_risk)) {}
 
-  void add(const RunResult& result) {
-    const Tally& signs = result.gap_signs;
-    writes_ += count_of_sign(signs, GapSign::kWrites);
-    for (const auto& [name, count] : signs) {
-      is_stored_ |= std::ranges::any_of(roles_at_risk_, [&sign = name](const std::string& role) {
-        return sign == gap_sign(GapSign::kStoredBy, role);
-      });
-    }
-    const uint64_t destroyed = count_of_sign(signs, GapSign::kRolledBack);
+  void add(const RunResult& result, const RunEvidence& evidence) {
+    const WriteCounts& writes = evidence.writes;
+    writes_ += writes.acknowledged;
+    for (const auto& [role, counts] : evidence.roles)
+      is_stored_ |= counts.storing_runs > 0 && roles_at_risk_.contains(role);
+    const uint64_t destroyed = writes.rolled_back;
     has_destroyed_ |= destroyed > 0;
     const bool servers_came_back =
-        result.verdict == Verdict::kPass || (result.run_end == RunEnd::kCompleted &&
-                                             count_of_sign(signs, GapSign::kOkAfterRollback) > 0);
+        result.verdict == Verdict::kPass ||
+        (result.run_end == RunEnd::kCompleted && writes.ok_after_rollback > 0);
     if (!servers_came_back) {
       obstacle_ = result.reason;
     } else if (destroyed > 0) {
       ++unnoticed_runs_;
       destroyed_ += destroyed;
-      read_back_ += count_of_sign(signs, GapSign::kReadBack);
-      for (auto& error : SignTable(signs).details(GapSign::kUnanswered, ""))
-        errors_.push_back(std::move(error));
+      read_back_ += writes.read_back;
+      for (const auto& [error, times] : writes.unanswered_reads) errors_[error] += times;
     }
   }
 
@@ -172,8 +165,7 @@ class MissedRollbacks {
 
  private:
   void blame(ControlRecord& record) const {
-    uint64_t unanswered = 0;
-    for (const auto& error : errors_) unanswered += error.second;
+    const uint64_t unanswered = total_of(errors_);
     std::string why;
     if (!data_.has_history() && data_.checker().empty()) {
       why = "The clients recorded operations, and no model or checker saw them";
@@ -212,7 +204,7 @@ class MissedRollbacks {
   uint64_t unnoticed_runs_ = 0;
   uint64_t destroyed_ = 0;
   uint64_t read_back_ = 0;
-  Tally errors_;
+  TextCounts errors_;
 };
 
 ControlRecord record_of_control(ControlRecord::Control control, ControlRecord::Outcome outcome) {
@@ -288,12 +280,12 @@ ControlRecord ControlRuns::rollback() {
     return record;
   }
   MissedRollbacks missed(scenario_.data, std::move(roles));
-  Tally signs;  // of the previous run
+  RunEvidence evidence;  // of the previous run
   for (size_t i = 0; i < kRollbackRuns.size(); ++i) {
     if (i >= kRunsOfFirstSeed && !missed.may_be_claimed()) break;
     const Scenario& scenario = use_seed(kFirstControlSeed + (i < kRunsOfFirstSeed ? 0 : i));
     BusyTimes busy{faults_end(scenario.data), faults_end(scenario.data)};
-    busy.shorten_to(signs);
+    busy.shorten_to(evidence.writes);
     const RunResult result =
         run(rollbacks_of(kRollbackRuns[i], busy, make_setup(scenario).servers), record);
     if (record.is_transient()) return record;
@@ -310,8 +302,8 @@ ControlRecord ControlRuns::rollback() {
       record.set_output(result.reason);
       return record;
     }
-    missed.add(result);
-    signs = result.gap_signs;
+    evidence = decode_evidence(result.gap_signs);
+    missed.add(result, evidence);
   }
   missed.conclude(record);
   return record;
@@ -333,8 +325,9 @@ ControlRecord ControlRuns::outage() {
                   .others = setup.clients,
                   .for_good = true};
   const RunResult result = run({{cut}}, record);
-  const std::vector<Gap> gaps = gaps_in(scenario.data, {.signs = result.gap_signs, .faults = {}});
-  const uint64_t succeeded = count_of_sign(result.gap_signs, GapSign::kOkCutOff);
+  const RunEvidence evidence = decode_evidence(result.gap_signs);
+  const std::vector<Gap> gaps = gaps_in(scenario.data, {.counts = evidence, .faults = {}});
+  const uint64_t succeeded = evidence.writes.ok_cut_off;
   if (record.is_transient()) {
     record.set_outcome(ControlRecord::UNDECIDED);
   } else if (result.verdict != Verdict::kPass) {
@@ -342,8 +335,8 @@ ControlRecord ControlRuns::outage() {
     record.set_cause(fmt::format("the verdict {}", to_string(result.verdict)));
   } else if (std::ranges::count(gaps, Gap::Kind::kNeverOk, &Gap::kind) > 0) {
     record.set_cause(fmt::format("the gap {}", to_string(Gap::Kind::kNeverOk)));
-  } else if (succeeded == 0 || count_of_sign(result.gap_signs, GapSign::kContactDue) == 0 ||
-             count_of_sign(result.gap_signs, GapSign::kOtherInvariant) == 0) {
+  } else if (succeeded == 0 || evidence.contact_due_runs == 0 ||
+             evidence.other_invariant_runs == 0) {
     record.set_outcome(ControlRecord::NOT_CLAIMED);
     record.set_cause("no check judges an operation that needs a server");
   } else {

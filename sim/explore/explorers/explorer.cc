@@ -11,6 +11,7 @@
 #include "sim/explore/explorers/shared_start.h"
 #include "sim/explore/explorers/time_shares.h"
 #include "sim/run/branch/program_control.h"
+#include "sim/run/evidence/probe_codec.h"
 #include "sim/run/plan/subject.h"
 
 namespace seedbed {
@@ -113,7 +114,7 @@ class Explorer::State {
   TrialResult with_obstacle(TrialResult tried) const {
     const std::string& obstacle = brancher_.statistics().obstacle;
     if (!obstacle.empty() && trial_->strategy != Strategy::kUniform)
-      tried.result.probes.emplace_back(std::string(kNoSnapshotProbe) + ": " + obstacle, 1);
+      tried.result.probes.emplace_back(name_with_detail(kNoSnapshotProbe, obstacle), 1);
     return tried;
   }
 

@@ -23,7 +23,7 @@ std::vector<CheckSpec> checks_of_records(LimitsOf limits);
 // Exercised: the run did work, and something judged it. Only for a workload of the user's own.
 // `has_other_judge` says whether a check of the protocol's own judges the run.
 CheckSpec check_of_work(bool (*has_other_judge)(const Setup&) = nullptr);
-// Gaps: counts the signs of what a run has left untested (sim/run/gaps/gaps.h).
+// Gaps: collects the evidence of what a run has left untested (sim/run/gaps/gaps.h).
 enum class HasDataDirectory { kNo, kYes };
 CheckSpec check_of_gaps(HasDataDirectory has_data_directory);
 // Progress, for a workload of the user's own.

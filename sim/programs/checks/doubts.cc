@@ -1,15 +1,14 @@
 #include "sim/programs/checks/doubts.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
+#include <map>
 #include <set>
+#include <string>
 #include <string_view>
 #include <vector>
 
 #include "sim/programs/checks/contacts.h"
 #include "sim/programs/records/values.h"
-#include "sim/run/gaps/gaps.h"
 #include "sim/run/roles/program_roles.h"
 
 namespace seedbed::programs {
@@ -20,23 +19,21 @@ constexpr size_t kEnoughOperations = 8;
 
 class DoubtFinder {
  public:
-  DoubtFinder(const RecordsView& run, std::map<std::string, uint64_t>& signs)
+  explicit DoubtFinder(const RecordsView& run)
       : run_(run),
         setup_(run.setup()),
         data_(*setup_.scenario),
-        contacts_(*setup_.views->get<Contacts>(setup_)),
-        signs_(signs) {}
+        contacts_(*setup_.views->get<Contacts>(setup_)) {}
 
-  void find() {
-    signs_[gap_sign(GapSign::kDoubtedRun, "")] = 1;
+  DoubtCounts find() {
+    doubts_.examined_runs = 1;
     doubt_replicas();
     doubt_values();
     doubt_results();
+    return doubts_;
   }
 
  private:
-  void add(const std::string& sentence) { signs_[gap_sign(GapSign::kDoubt, sentence)] = 1; }
-
   bool has_exchanged(NodeId from, NodeId to) const {
     const auto link = contacts_.links().find({from, to});
     return link != contacts_.links().end() && link->second > 0;
@@ -55,8 +52,7 @@ class DoubtFinder {
     }
     for (const NodeId server : unused) {
       if (used_roles.contains(run_.role(server)))
-        add(fmt::format("no client asked {}, so its answers were not checked",
-                        run_.name_with_role(server)));
+        doubts_.unasked_replicas[run_.name_with_role(server)] = 1;
     }
   }
 
@@ -69,8 +65,7 @@ class DoubtFinder {
       const auto first = values.try_emplace(operation.invoked.node, operation.value).first;
       if (first->second != operation.value) return;
     }
-    if (writes >= kEnoughOperations && writes > 2 * values.size())
-      add("each client always writes the same value, so a stale read looks like a fresh one");
+    if (writes >= kEnoughOperations && writes > 2 * values.size()) doubts_.constant_value_runs = 1;
   }
 
   // A built-in model knows which results to expect, and a checker may not.
@@ -84,13 +79,12 @@ class DoubtFinder {
           *operation.result != operation.value)
         results[operation.function].insert(*operation.result);
     }
-    if (has_ok && results.empty() && run_.observations.empty())
-      add("no operation has a result, so the checker sees nothing that a server answered");
+    if (has_ok && results.empty() && run_.observations.empty()) doubts_.resultless_runs = 1;
     for (const auto& [function, seen] : results) {
       const Json result = value_from(*seen.begin());
       const bool is_nothing = result == 0 || result == "" || (!result.is_null() && result.empty());
       if (seen.size() == 1 && is_nothing)
-        add(fmt::format("every `{}` returned {}", clean_name(function), to_line(result)));
+        doubts_.empty_results[clean_name(function)][to_line(result)] = 1;
     }
   }
 
@@ -98,13 +92,13 @@ class DoubtFinder {
   const Setup& setup_;
   const run::Scenario& data_;
   const Contacts& contacts_;
-  std::map<std::string, uint64_t>& signs_;
+  DoubtCounts doubts_;
 };
 
 }  // namespace
 
-void add_doubts(const RecordsView& run, std::map<std::string, uint64_t>& signs) {
-  if (has_own_workload(*run.setup().scenario)) DoubtFinder(run, signs).find();
+DoubtCounts doubts_in(const RecordsView& run) {
+  return has_own_workload(*run.setup().scenario) ? DoubtFinder(run).find() : DoubtCounts();
 }
 
 }  // namespace seedbed::programs

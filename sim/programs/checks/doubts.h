@@ -2,15 +2,12 @@
 // them too, so they are no gaps. A hunt names those that all its runs had.
 #pragma once
 
-#include <cstdint>
-#include <map>
-#include <string>
-
 #include "sim/programs/checks/records_view.h"
+#include "sim/run/evidence/run_evidence.h"
 
 namespace seedbed::programs {
 
 // Call it after the last event.
-void add_doubts(const RecordsView& run, std::map<std::string, uint64_t>& signs);
+DoubtCounts doubts_in(const RecordsView& run);
 
 }  // namespace seedbed::programs

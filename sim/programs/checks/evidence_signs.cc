@@ -64,46 +64,45 @@ void EvidenceSigns::on_event(const TraceEvent& event) {
   }
 }
 
-std::map<std::string, uint64_t> EvidenceSigns::finish() {
+RunEvidence EvidenceSigns::finish() {
   for (const RecordedOperation& operation : run_.operations)
     recorders_.insert(operation.invoked.node);
   for (const RecordedObservation& observation : run_.observations)
     recorders_.insert(observation.fact.node);
   for (const std::vector<NodeId>* side : {&setup_.servers, &setup_.clients}) {
     for (const NodeId node : *side) {
-      count(side == &setup_.servers ? GapSign::kServer : GapSign::kClient, node);
-      count(GapSign::kConnections, node, contacts_->of(node).connections);
-      count(GapSign::kMessages, node, contacts_->of(node).messages);
-      if (recorders_.contains(node)) signs_[gap_sign(GapSign::kJudgedRole, run_.role(node))] = 1;
+      NodeCounts& counts = counts_of_node(evidence_, setup_, node);
+      (side == &setup_.servers ? counts.server_runs : counts.client_runs) = 1;
+      counts.connections = contacts_->of(node).connections;
+      counts.messages = contacts_->of(node).messages;
+      if (recorders_.contains(node)) evidence_.roles[run_.role(node)].judges = 1;
     }
   }
   for (auto& [node, machine] : counts_->nodes) count_machine(node, machine);
   count_links();
   count_unknown_operations();
-  if (has_other_invariant()) signs_[gap_sign(GapSign::kOtherInvariant, "")] = 1;
-  return std::move(signs_);
-}
-
-void EvidenceSigns::count(GapSign sign, NodeId node, uint64_t times) {
-  if (times > 0) signs_[sign_of_node(sign, setup_, node)] += times;
+  if (has_other_invariant()) evidence_.other_invariant_runs = 1;
+  return std::move(evidence_);
 }
 
 void EvidenceSigns::count_fault(NodeId node, std::string_view fault) {
-  ++signs_[sign_of_node(GapSign::kStruck, setup_, node, fault)];
+  ++counts_of_node(evidence_, setup_, node).faults[std::string(fault)];
 }
 
 void EvidenceSigns::count_machine(NodeId node, ProgramCounts::Node& machine) {
-  signs_[gap_sign(GapSign::kHasMachines, "")] = 1;
-  count(GapSign::kListens, node, machine.listens ? 1 : 0);
-  count(GapSign::kExits, node, machine.exits);
-  count(GapSign::kLogLines, node, machine.log_lines);
+  evidence_.machine_runs = 1;
+  NodeCounts& counts = counts_of_node(evidence_, setup_, node);
+  counts.listening_runs = machine.listens ? 1 : 0;
+  counts.exits = machine.exits;
+  counts.log_lines = machine.log_lines;
   machine.end_life(run_.last.time);
   const std::string role = run_.role(node);
   if (keeps_exiting(node, machine))
-    ++signs_[gap_sign(GapSign::kExitLoop, role, without_identifiers(machine.last_failure))];
+    ++evidence_.roles[role].exit_loops[without_identifiers(machine.last_failure)];
   for (const auto& [name, look_ups] : machine.unresolved) {
-    signs_[gap_sign(GapSign::kUnresolved, name, role)] += look_ups.total;
-    if (is_needed_name(name, look_ups)) signs_[gap_sign(GapSign::kNeededName, name)] = 1;
+    HostNameCounts& unresolved = evidence_.unresolved_names[name];
+    unresolved.look_ups[role] += look_ups.total;
+    if (is_needed_name(name, look_ups)) unresolved.needed_runs = 1;
   }
 }
 
@@ -125,15 +124,14 @@ void EvidenceSigns::count_links() {
   const bool has_sockets = !counts_->nodes.empty();
   for (const auto& [link, data] : contacts_->links()) {
     const auto [from, to] = link;
-    signs_[gap_sign(GapSign::kSentTo, run_.role(from), run_.role(to))] = 1;
+    evidence_.roles[run_.role(from)].sending_runs[run_.role(to)] = 1;
     // The clients of nodes on stdin may test each other, or a service.
     const int clients = (contacts_->is_client(from) ? 1 : 0) + (contacts_->is_client(to) ? 1 : 0);
-    if (data > 0 && (clients == 1 || (clients == 2 && !has_sockets)))
-      signs_[gap_sign(GapSign::kContact, "")] = 1;
+    if (data > 0 && (clients == 1 || (clients == 2 && !has_sockets))) evidence_.contact_runs = 1;
   }
-  if (expects_contact()) signs_[gap_sign(GapSign::kContactDue, "")] = 1;
+  if (expects_contact()) evidence_.contact_due_runs = 1;
   if (const std::string address = contacts_->refusing_address(); !address.empty())
-    signs_[gap_sign(GapSign::kRefused, "", address)] = 1;
+    evidence_.refusing_addresses[address] = 1;
 }
 
 // False if the clients or the servers only fill a place in a test of the others.
@@ -156,16 +154,14 @@ bool EvidenceSigns::expects_contact() const {
 }
 
 void EvidenceSigns::count_unknown_operations() {
-  Tally errors;
+  TextCounts errors;
   for (const RecordedOperation& operation : run_.operations) {
     if (operation.outcome != Outcome::kInfo) continue;
-    ++signs_[gap_sign(GapSign::kUnknown, "")];
+    ++evidence_.unknown_operations;
     if (operation.result && !operation.result->empty())
-      errors.emplace_back(without_identifiers(*operation.result), 1);
+      ++errors[without_identifiers(*operation.result)];
   }
-  if (errors.empty()) return;
-  const auto [error, times] = commonest_text(errors);
-  signs_[gap_sign(GapSign::kUnknownError, "", error)] = times;
+  if (!errors.empty()) evidence_.unknown_errors.insert(commonest_text(errors));
 }
 
 bool EvidenceSigns::has_other_invariant() const {

@@ -1,9 +1,7 @@
-// EvidenceSigns: counts the signs from which a hunt's evidence is read
-// (sim/run/gaps/test_evidence.h). It is a part of the check of gaps.
+// EvidenceSigns: counts what a run did to each node, and who talked to whom. It is a part of the
+// check of gaps.
 #pragma once
 
-#include <cstdint>
-#include <map>
 #include <memory>
 #include <optional>
 #include <set>
@@ -12,7 +10,7 @@
 #include "sim/programs/checks/contacts.h"
 #include "sim/programs/checks/records_view.h"
 #include "sim/programs/records/program_counts.h"
-#include "sim/run/gaps/gaps.h"
+#include "sim/run/evidence/run_evidence.h"
 
 namespace seedbed::programs {
 
@@ -25,10 +23,9 @@ class EvidenceSigns {
   static EventKinds interests(EventKinds others);
   void on_event(const TraceEvent& event);
   // Call it once, after the last event.
-  std::map<std::string, uint64_t> finish();
+  RunEvidence finish();
 
  private:
-  void count(GapSign sign, NodeId node, uint64_t times = 1);
   void count_fault(NodeId node, std::string_view fault);
   void count_machine(NodeId node, ProgramCounts::Node& machine);
   bool keeps_exiting(NodeId node, const ProgramCounts::Node& machine) const;
@@ -44,7 +41,7 @@ class EvidenceSigns {
   std::set<NodeId> recorders_;  // the nodes that have recorded something
   bool has_asserted_ = false;
   std::optional<Time> first_fault_;
-  std::map<std::string, uint64_t> signs_;
+  RunEvidence evidence_;
 };
 
 }  // namespace seedbed::programs

@@ -5,6 +5,7 @@
 
 #include "sim/check/compat/stored_sentence.h"
 #include "sim/programs/node/world_port.h"
+#include "sim/run/evidence/probe_codec.h"
 #include "sim/run/roles/program_roles.h"
 
 namespace seedbed::programs {
@@ -24,19 +25,19 @@ bool mentions_refusal(std::string_view output) {
 
 Refusals::Refusals(const Setup& setup, const std::string& protocol)
     : scenario_(*setup.scenario),
-      unsupported_probe_(protocol + kUnsupportedCallProbe + ": "),
-      routine_probe_(protocol + kRoutineCallProbe + ": ") {}
+      unsupported_probe_(protocol + kUnsupportedCallProbe),
+      routine_probe_(protocol + kRoutineCallProbe) {}
 
 void Refusals::on_event(const TraceEvent& event) {
   if (event.kind == EventKind::kStart) latest_.erase(event.node);
   if (event.kind != EventKind::kReached) return;
-  const bool is_routine = event.name.starts_with(routine_probe_);
-  if (!is_routine && !event.name.starts_with(unsupported_probe_)) return;
-  const std::string call(
-      event.name.substr((is_routine ? routine_probe_ : unsupported_probe_).size()));
+  const std::optional<std::string_view> routine = detail_in(event.name, routine_probe_);
+  const auto detail = routine ? routine : detail_in(event.name, unsupported_probe_);
+  if (!detail) return;
+  const std::string call(*detail);
   Refusal& refusal = latest_[event.node][call];
   refusal.fact = fact(event, call);
-  refusal.is_routine &= is_routine;
+  refusal.is_routine &= routine.has_value();
   refusal.is_judged |= event.bytes == kNotRoutine;
 }
 

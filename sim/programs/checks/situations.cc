@@ -5,7 +5,6 @@
 #include "sim/check/payload.h"
 #include "sim/fault/catalogue.h"
 #include "sim/programs/checks/checks.h"
-#include "sim/run/gaps/gaps.h"
 #include "sim/run/roles/program_roles.h"
 #include "sim/world/connection.pb.h"
 
@@ -130,27 +129,26 @@ void Situations::fault_ended(const OpenFault& fault, Time end) {
 
 bool Situations::is_server(NodeId node) const { return node <= run_.setup().servers.back(); }
 
-void Situations::add_to(std::map<std::string, uint64_t>& signs) const {
+PreconditionCounts Situations::counts() const {
   const auto is_of_client = [&](const RecordedOperation& one) {
     return !is_server(one.invoked.node);
   };
   if (!has_own_workload(*run_.setup().scenario) ||
       std::ranges::none_of(run_.operations, is_of_client))
-    return;
-  signs[gap_sign(GapSign::kSurveyedRun, "")] = 1;
-  const auto need = [&](bool has_happened, const char* otherwise) {
-    if (!has_happened) signs[gap_sign(GapSign::kNoChance, otherwise)] = 1;
+    return {};
+  PreconditionCounts counts;
+  counts.examined_runs = 1;
+  const auto need = [&](Precondition precondition, bool has_happened) {
+    if (!has_happened) counts.unmet_runs[precondition] = 1;
   };
-  need(has_repeated_, "duplicates (no request arrived twice)");
-  need(has_met_fault_, "half-done work (no fault met an operation)");
-  need(has_overlapped_, "lost updates (no two writes of one key overlapped)");
-  need(has_read_after_cut_, "missing syncs (no power cut came between a write and a read)");
-  need(longest_partition_ > Duration::zero(),
-       "split brain (replicas were never separated while both were asked)");
-  need(has_read_stale_copy_,
-       "stale reads (no replica was read both before and after a write through another)");
-  if (longest_partition_ >= 1ms)
-    signs[gap_sign(GapSign::kSeparatedMs, std::to_string(longest_partition_ / 1ms))] = 1;
+  need(Precondition::kRepeatedRequest, has_repeated_);
+  need(Precondition::kFaultDuringOperation, has_met_fault_);
+  need(Precondition::kOverlappingWrites, has_overlapped_);
+  need(Precondition::kReadAfterPowerCut, has_read_after_cut_);
+  need(Precondition::kSeparatedReplicas, longest_partition_ > Duration::zero());
+  need(Precondition::kReadOfStaleReplica, has_read_stale_copy_);
+  counts.longest_partition = {std::chrono::floor<std::chrono::milliseconds>(longest_partition_)};
+  return counts;
 }
 
 }  // namespace seedbed::programs

@@ -13,6 +13,7 @@
 #include <utility>
 
 #include "sim/programs/checks/records_view.h"
+#include "sim/run/evidence/run_evidence.h"
 
 namespace seedbed::programs {
 
@@ -24,7 +25,7 @@ class Situations {
   // Needs the events of RecordsView and Contacts, and each `crash` and `drop`.
   void on_event(const TraceEvent& event);
   // Call it after the last event.
-  void add_to(std::map<std::string, uint64_t>& signs) const;
+  PreconditionCounts counts() const;
 
  private:
   struct OpenOperation {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -17,8 +18,6 @@
 
 namespace seedbed::programs {
 namespace {
-
-using Signs = std::map<std::string, uint64_t>;
 
 constexpr size_t kMaxErrorBytes = 200;
 
@@ -97,8 +96,8 @@ bool is_rollback(const RecordedFault& fault) {
 // Follows the operations of a run in the order of their invocations.
 class WriteCounter {
  public:
-  WriteCounter(const RecordsView& view, Duration origin, Signs& signs)
-      : view_(view), data_(*view.setup().scenario), origin_(origin), signs_(signs) {
+  WriteCounter(const RecordsView& view, Duration origin, WriteCounts& counts)
+      : view_(view), data_(*view.setup().scenario), origin_(origin), counts_(counts) {
     for (const RecordedFault& fault : view.faults) {
       // A rollback strikes when it ends.
       strikes_.insert(is_rollback(fault) ? fault.end->event : fault.begin.event);
@@ -116,40 +115,35 @@ class WriteCounter {
       reads |= access.reads;
       writes |= access.writes;
     }
-    count(GapSign::kReads, is_ok && reads ? 1 : 0);
-    count(GapSign::kWrites, is_ok && writes ? 1 : 0);
+    counts_.reads += is_ok && reads ? 1 : 0;
+    counts_.acknowledged += is_ok && writes ? 1 : 0;
     if (rollbacks_.empty()) return;
-    count(GapSign::kRolledBack, is_ok && writes && is_destroyed(operation) ? 1 : 0);
+    counts_.rolled_back += is_ok && writes && is_destroyed(operation) ? 1 : 0;
     const bool follows_all = std::ranges::all_of(rollbacks_, [&](const RecordedFault* rollback) {
       return rollback->end->event < operation.invoked.event;
     });
-    count(GapSign::kOkAfterRollback, is_ok && follows_all ? 1 : 0);
-    const auto ms = static_cast<uint64_t>(
-        std::max<int64_t>((operation.invoked.time - kStart - origin_) / 1ms, 0));
-    signs_[gap_sign(GapSign::kBusyUntilMs, kLastOperation)] = ms;
-    if (is_ok && writes) signs_[gap_sign(GapSign::kBusyUntilMs, kLastWrite)] = ms;
+    counts_.ok_after_rollback += is_ok && follows_all ? 1 : 0;
+    const auto begun = std::chrono::floor<std::chrono::milliseconds>(
+        std::max<Duration>(operation.invoked.time - kStart - origin_, Duration::zero()));
+    counts_.last_operation = begun;
+    if (is_ok && writes) counts_.last_write = begun;
   }
 
   void finish() {
-    count(GapSign::kReadBack, read_back_.size());
-    if (!data_.checker().empty()) count(GapSign::kReads, view_.observations.size());
-    for (const auto& [sign, sum] : counts_) signs_[gap_sign(sign, "")] = sum;
-    Tally errors;
-    for (const auto& entry : keys_)
-      errors.insert(errors.end(), entry.second.errors.begin(), entry.second.errors.end());
-    if (!errors.empty())
-      signs_[gap_sign(GapSign::kUnanswered, "", commonest_text(errors).first)] = errors.size();
+    counts_.read_back += read_back_.size();
+    if (!data_.checker().empty()) counts_.reads += view_.observations.size();
+    TextCounts errors;
+    for (const auto& entry : keys_) {
+      for (const auto& [error, times] : entry.second.errors) errors[error] += times;
+    }
+    if (!errors.empty()) counts_.unanswered_reads[commonest_text(errors).first] = total_of(errors);
   }
 
  private:
   struct Key {
     std::multiset<EventIndex> unread;  // the acknowledgements of its writes
-    Tally errors;  // of the reads after a rollback, since the last one that ended ok
+    TextCounts errors;  // of the reads after a rollback, since the last one that ended ok
   };
-
-  void count(GapSign sign, uint64_t more) {
-    if (more > 0) counts_[sign] += more;
-  }
 
   void write(const RecordedOperation& operation, const KeyAccess& access) {
     Key& key = keys_[access.key];
@@ -166,8 +160,8 @@ class WriteCounter {
       if (rollbacks_.empty() || key == keys_.end() || key->second.unread.empty() ||
           *key->second.unread.begin() > last_strike)
         return;
-      key->second.errors.emplace_back(
-          one_line(operation.result.value_or("none was recorded"), kMaxErrorBytes), 1);
+      ++key->second
+            .errors[one_line(operation.result.value_or("none was recorded"), kMaxErrorBytes)];
     } else if (!name.empty()) {
       read_back(keys_[name], last_strike);
       read_back(keys_[""], last_strike);
@@ -194,8 +188,7 @@ class WriteCounter {
   const RecordsView& view_;
   const run::Scenario& data_;
   Duration origin_;
-  Signs& signs_;
-  std::map<GapSign, uint64_t> counts_;  // of the signs without a subject
+  WriteCounts& counts_;
   Duration documented_loss_ = longest_documented_loss(view_.setup());
   std::set<EventIndex> strikes_;
   std::vector<const RecordedFault*> rollbacks_;
@@ -224,23 +217,23 @@ void WriteSigns::on_event(const TraceEvent& event) {
     storing_.insert(view_.role(event.node));
 }
 
-void WriteSigns::add_to(Signs& signs) const {
-  WriteCounter counter(view_, origin_, signs);
+void WriteSigns::add_to(RunEvidence& evidence) const {
+  WriteCounter counter(view_, origin_, evidence.writes);
   for (const RecordedOperation& operation : view_.operations) counter.add(operation);
   counter.finish();
-  for (const std::string& role : storing_) signs[gap_sign(GapSign::kStoredBy, role)] = 1;
-  count_cut_off(signs);
+  for (const std::string& role : storing_) evidence.roles[role].storing_runs = 1;
+  evidence.writes.ok_cut_off = count_cut_off();
 }
 
 // Only for a run whose first fault has cut the clients off. A test that passes counts as one
 // operation.
-void WriteSigns::count_cut_off(Signs& signs) const {
-  if (outside_.empty() || view_.faults.size() != 1) return;
+uint64_t WriteSigns::count_cut_off() const {
+  if (outside_.empty() || view_.faults.size() != 1) return 0;
   const Setup& setup = view_.setup();
   const auto is_cut_off = [&](NodeId node) {
     return outside_.contains(node) && node > setup.servers.back();
   };
-  uint64_t& ok = signs[gap_sign(GapSign::kOkCutOff, "")];
+  uint64_t ok = 0;
   for (const RecordedOperation& operation : view_.operations) {
     ok += operation.outcome == Outcome::kOk && is_cut_off(operation.invoked.node) &&
                   operation.invoked.event > view_.faults.front().begin.event
@@ -253,6 +246,7 @@ void WriteSigns::count_cut_off(Signs& signs) const {
         is_among(options->test_role(), view_.role(client)))
       ++ok;
   }
+  return ok;
 }
 
 }  // namespace seedbed::programs

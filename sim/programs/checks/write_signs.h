@@ -1,5 +1,5 @@
-// WriteSigns: counts what became of the writes that programs have recorded, as signs of gaps
-// (sim/run/gaps/gaps.h). The controls of a hunt and its evidence rest on these counts.
+// WriteSigns: counts what became of the writes that programs have recorded. The controls of a hunt
+// and its evidence rest on these counts.
 //
 // An operation is a write if a built-in model knows its function as one that leaves data behind.
 // Transfers and transactions count only under a `history` that would miss them, because a rollback
@@ -7,11 +7,11 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <set>
 #include <string>
 
 #include "sim/programs/checks/records_view.h"
+#include "sim/run/evidence/run_evidence.h"
 
 namespace seedbed::programs {
 
@@ -23,10 +23,10 @@ class WriteSigns {
   static EventKinds with_interests(EventKinds kinds);
   void on_event(const TraceEvent& event);
   // Call it after the last event.
-  void add_to(std::map<std::string, uint64_t>& signs) const;
+  void add_to(RunEvidence& evidence) const;
 
  private:
-  void count_cut_off(std::map<std::string, uint64_t>& signs) const;
+  uint64_t count_cut_off() const;
 
   const RecordsView& view_;
   Duration origin_{};

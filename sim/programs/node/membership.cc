@@ -14,6 +14,7 @@
 #include "sim/fault/catalogue.h"
 #include "sim/programs/node/placeholders.h"
 #include "sim/programs/node/server_faults.h"
+#include "sim/run/evidence/probe_codec.h"
 #include "sim/run/plan/phases.h"
 #include "sim/run/roles/member_roles.h"
 #include "sim/run/roles/program_roles.h"
@@ -196,9 +197,10 @@ void Membership::abandon(World& world) {
     what = change.runner == kWorld ? "no member was up to run the command"
                                    : fmt::format("`{}` did not end", command_on(change.runner));
   }
-  const std::string name =
-      fmt::format("{}: {}: {}", kFailedFaultCommandProbe,
-                  to_string(change.adds ? FaultKind::kAddServer : FaultKind::kRemoveServer), what);
+  const FailedFault failed{
+      .fault = to_string(change.adds ? FaultKind::kAddServer : FaultKind::kRemoveServer),
+      .reason = what};
+  const std::string name = name_with_detail(kFailedFaultCommandProbe, detail_of(failed));
   world.scheduler().stream().emit({.kind = EventKind::kReached,
                                    .node = change.node,
                                    .id = hash_bytes(kFailedFaultCommandProbe),

@@ -34,7 +34,7 @@ Duration time_left_for_faults(const Machine& machine) {
 }
 
 // `job` has run `command` since `begun`.
-void note_outcome(const Machine& machine, FaultCommands::Use use, const std::string& command,
+void note_outcome(const Machine& machine, CommandUse use, const std::string& command,
                   const Job& job, Time begun) {
   constexpr int kNotExecutable = 126;  // as a shell reports it
   constexpr int kNotFound = 127;
@@ -140,7 +140,7 @@ void ServerFaults::execute(const std::string& command) {
   const Time begun = machine_.env().scheduler().now();
   const std::shared_ptr<Job> job = machine_.run(options, time_left_for_faults(machine_));
   // A command that is still running may be meant to, such as one that holds a lock.
-  if (job->status) note_outcome(machine_, FaultCommands::Use::kFault, command, *job, begun);
+  if (job->status) note_outcome(machine_, CommandUse::kFault, command, *job, begun);
   if (job->succeeded()) return;
   if (!job->status) machine_.send_signal(*job, SIGKILL);
   const std::string what = fmt::format(
@@ -156,7 +156,7 @@ void ServerFaults::watch_leadership() {
   for (bool led = false; !faults_->is_healed; machine_.env().sleep(kPauseBetweenTests)) {
     const Time begun = machine_.env().scheduler().now();
     const std::shared_ptr<Job> job = run_test(machine_.role().leader());
-    note_outcome(machine_, FaultCommands::Use::kLeader, machine_.role().leader(), *job, begun);
+    note_outcome(machine_, CommandUse::kLeader, machine_.role().leader(), *job, begun);
     const bool leads = job->succeeded();
     if (leads == std::exchange(led, leads)) continue;
     std::erase(faults_->leaders, self_);

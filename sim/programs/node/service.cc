@@ -11,8 +11,8 @@
 #include "sim/programs/node/member_host.h"
 #include "sim/programs/node/node_setup.h"
 #include "sim/programs/records/values.h"
+#include "sim/run/evidence/probe_codec.h"
 #include "sim/run/plan/phases.h"
-#include "sim/run/roles/hidden_crashes.h"
 #include "sim/run/roles/observations.h"
 #include "sim/run/roles/program_roles.h"
 
@@ -66,7 +66,7 @@ void report_hidden_crash(const Machine& machine, const Job& server) {
   if (!cause.empty()) identity += fmt::format(" ({})", one_line(cause, kMaxCauseBytes));
   reach_with_detail(
       machine.env(), kHiddenCrashProbe,
-      detail_of({.identity = identity, .lines = split(server.output_summary(), '\n')}));
+      detail_of(HiddenCrash{.identity = identity, .lines = split(server.output_summary(), '\n')}));
 }
 
 bool is_met(const Machine& machine, const RolePlan::Dependency& dependency) {

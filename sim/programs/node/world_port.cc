@@ -11,6 +11,7 @@
 #include "sim/core/stall_event.h"
 #include "sim/guest/file_tree.h"
 #include "sim/guest/strace/strace.h"
+#include "sim/run/evidence/probe_codec.h"
 #include "sim/run/roles/observations.h"
 
 namespace seedbed::programs {
@@ -29,7 +30,7 @@ void reach(Env& env, std::string_view probe) {
 }
 
 void reach_with_detail(Env& env, std::string_view probe, std::string_view detail) {
-  const std::string name = fmt::format("{}: {}", probe, detail);
+  const std::string name = name_with_detail(probe, detail);
   env.scheduler().stream().emit(
       {.kind = EventKind::kReached, .node = env.self(), .id = hash_bytes(probe), .name = name});
 }
@@ -75,8 +76,8 @@ void WorldPort::emit_limitation(guest::Limitation limitation, const std::string&
     return reach_with_detail(env_, protocol_ + probe, detail);
   }
   const bool is_routine = limitation == kRoutineCall;
-  const std::string name = fmt::format(
-      "{}{}: {}", protocol_, is_routine ? kRoutineCallProbe : kUnsupportedCallProbe, detail);
+  const std::string name = name_with_detail(
+      protocol_ + (is_routine ? kRoutineCallProbe : kUnsupportedCallProbe), detail);
   // All refusals have one id, so that the hash of a run does not depend on what is routine.
   env_.scheduler().stream().emit(
       {.kind = EventKind::kReached,

@@ -10,6 +10,7 @@
 #include "sim/run/attempts.h"
 #include "sim/run/branch/branch_messages.h"
 #include "sim/run/branch/command_start.h"
+#include "sim/run/evidence/probe_codec.h"
 #include "sim/run/simulation.h"
 
 namespace seedbed {
@@ -90,8 +91,7 @@ RunResult SeedRunner::run(const Scenario& scenario, uint64_t seed) {
   const bool is_shared = shows_shared_start(result.probes);
   if (seed == 1 && result.verdict != Verdict::kInconclusive) note_start(resolved, is_shared);
   if (is_shared && (entry != nullptr ? !entry->obstacle.empty() : snapshots_.has_given_up()))
-    result.probes.emplace_back(std::string(kNoSnapshotProbe) + ": " + snapshots_.last_obstacle(),
-                               1);
+    result.probes.emplace_back(name_with_detail(kNoSnapshotProbe, snapshots_.last_obstacle()), 1);
   return result;
 }
 

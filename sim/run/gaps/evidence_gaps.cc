@@ -1,7 +1,7 @@
 // The gaps that follow from a test's evidence (test_evidence.h).
 //
-// 1. Each needs a sign that is present. So runs that count less, such as those of a trace or of an
-//    earlier release, have none.
+// 1. Each needs a count above 0. So runs that count less, such as those of a trace or of an earlier
+//    release, have none.
 // 2. None rests on the faults that a seed has drawn, so a short hunt has none by chance.
 #include <fmt/format.h>
 
@@ -33,7 +33,7 @@ bool draws_doses(const google::protobuf::RepeatedPtrField<run::Draw>& draws) {
 class EvidenceGaps {
  public:
   EvidenceGaps(const run::Scenario& data, const GapEvidence& given)
-      : data_(data), given_(given), signs_(given.signs), evidence_(evidence_in(given.signs)) {}
+      : data_(data), given_(given), counts_(given.counts), evidence_(evidence_in(given.counts)) {}
 
   std::vector<Gap> find() {
     find_missing_contact();
@@ -46,8 +46,8 @@ class EvidenceGaps {
 
  private:
   void find_missing_contact() {
-    if (signs_.count(GapSign::kContactDue) == 0 || signs_.count(GapSign::kContact) > 0) return;
-    const std::string refused = commonest_text(signs_.details(GapSign::kRefused, "")).first;
+    if (counts_.contact_due_runs == 0 || counts_.contact_runs > 0) return;
+    const std::string refused = commonest_text(counts_.refusing_addresses).first;
     gaps_.push_back(
         {.kind = Gap::Kind::kNoContact,
          .cause = fmt::format("no client exchanged data with a server, so no server was tested{}",
@@ -59,21 +59,26 @@ class EvidenceGaps {
   }
 
   bool have_talked(const std::string& one, const std::string& other) const {
-    return signs_.count(GapSign::kSentTo, one, other) + signs_.count(GapSign::kSentTo, other, one) >
-           0;
+    return record_named(counts_.roles, one).sending_runs.contains(other) ||
+           record_named(counts_.roles, other).sending_runs.contains(one);
   }
 
   // The roles of clients, those that a check sees directly, and all that are connected with them.
   std::set<std::string> roles_under_test() const {
-    std::vector<std::string> open = signs_.subjects(GapSign::kClient);
-    for (const std::string& role : signs_.subjects(GapSign::kJudgedRole)) open.push_back(role);
+    std::vector<std::string> open;
+    for (const NodeEvidence& node : evidence_.nodes) {
+      if (node.is_client) open.push_back(node.role);
+    }
+    for (const auto& [role, counts] : counts_.roles) {
+      if (counts.judges > 0) open.push_back(role);
+    }
     std::set<std::string> roles;
     while (!open.empty()) {
       const std::string role = std::move(open.back());
       open.pop_back();
       if (!roles.insert(role).second) continue;
-      for (const std::string& sender : signs_.subjects(GapSign::kSentTo)) {
-        for (const auto& [receiver, runs] : signs_.details(GapSign::kSentTo, sender)) {
+      for (const auto& [sender, counts] : counts_.roles) {
+        for (const auto& [receiver, runs] : counts.sending_runs) {
           if (sender == role) open.push_back(receiver);
           if (receiver == role) open.push_back(sender);
         }
@@ -84,7 +89,7 @@ class EvidenceGaps {
 
   void find_stray_faults() {
     const auto has_fired = [](const auto& fault) { return fault.second > 0; };
-    if (signs_.count(GapSign::kContact) == 0 || std::ranges::none_of(given_.faults, has_fired) ||
+    if (counts_.contact_runs == 0 || std::ranges::none_of(given_.faults, has_fired) ||
         data_.swarm() || data_.swarm_all() || draws_doses(data_.draw()))
       return;
     const std::set<std::string> tested = roles_under_test();
@@ -102,8 +107,8 @@ class EvidenceGaps {
     }
     if (aims.empty()) return;
     std::set<std::string> used;
-    for (const std::string& role : signs_.subjects(GapSign::kServer)) {
-      if (tested.contains(role)) used.insert(role);
+    for (const NodeEvidence& node : evidence_.nodes) {
+      if (!node.is_client && tested.contains(node.role)) used.insert(node.role);
     }
     gaps_.push_back({.kind = Gap::Kind::kStrayFaults,
                      .cause = fmt::format("the faults can strike only {}, and so nothing that the "
@@ -125,7 +130,8 @@ class EvidenceGaps {
         exits += node.exits;
         served += node.connections;
       }
-      if (served > 0 || 2 * signs_.count(GapSign::kExitLoop, role.name()) <= runs) continue;
+      const TextCounts loops = record_named(counts_.roles, role.name()).exit_loops;
+      if (served > 0 || 2 * total_of(loops) <= runs) continue;
       gaps_.push_back(
           {.kind = Gap::Kind::kKeepsExiting,
            .subject = role.name(),
@@ -135,16 +141,16 @@ class EvidenceGaps {
                                 role.ready().empty() ? ". It has no health check, so it counts as "
                                                        "healthy between two exits"
                                                      : ""),
-           .output = commonest_text(signs_.details(GapSign::kExitLoop, role.name())).first,
+           .output = commonest_text(loops).first,
            .remedy = role.ready().empty() ? "Repair it, and give it a healthcheck (`ready`)"
                                           : "Repair it"});
     }
   }
 
   void find_unresolved_names() {
-    for (const std::string& name : signs_.subjects(GapSign::kNeededName)) {
+    for (const auto& [name, counts] : counts_.unresolved_names) {
       const auto found = evidence_.unresolved_names.find(name);
-      if (found == evidence_.unresolved_names.end()) continue;
+      if (counts.needed_runs == 0 || found == evidence_.unresolved_names.end()) continue;
       gaps_.push_back(
           {.kind = Gap::Kind::kUnknownHost,
            .subject = name,
@@ -166,17 +172,16 @@ class EvidenceGaps {
 
   // An empty log or table is a gap only if no other kind of invariant has seen anything.
   void find_blind_invariants() {
-    if (!evidence_.has_machines || signs_.count(GapSign::kOtherInvariant) > 0) return;
-    std::vector<std::string> silent = signs_.subjects(GapSign::kSearchedLog);
-    const bool patterns_see =
-        std::erase_if(silent, [&](const std::string& role) { return has_logged(role); }) > 0 ||
-        signs_.count(GapSign::kSearchedNotes) > 0;
-    const std::vector<std::string> queries = signs_.subjects(GapSign::kQuery);
-    const auto is_blind = [&](const std::string& query) {
-      return signs_.count(GapSign::kBlindQuery, query) > 0 &&
-             signs_.count(GapSign::kSeeingQuery, query) == 0;
-    };
-    if (!std::ranges::all_of(queries, is_blind)) return;
+    if (!evidence_.has_machines || counts_.other_invariant_runs > 0) return;
+    for (const auto& [query, counts] : counts_.queries) {
+      if (counts.blind.empty() || !counts.seeing.empty()) return;
+    }
+    std::vector<std::string> silent;
+    bool patterns_see = false;
+    for (const auto& [role, counts] : counts_.roles) {
+      if (counts.log_patterns > 0 && !has_logged(role)) silent.push_back(role);
+      patterns_see |= counts.note_patterns > 0 || (counts.log_patterns > 0 && has_logged(role));
+    }
     for (const std::string& role : silent) {
       gaps_.push_back(
           {.kind = Gap::Kind::kEmptyLog,
@@ -188,13 +193,13 @@ class EvidenceGaps {
                      "quiet, let it log a line when it starts, or add another invariant"});
     }
     if (patterns_see) return;
-    for (const std::string& query : queries) {
+    for (const auto& [query, counts] : counts_.queries) {
       gaps_.push_back({.kind = Gap::Kind::kEmptyTables,
                        .subject = query,
                        .cause = fmt::format("no invariant has seen anything, and the tables of the "
                                             "query `{}` never had a row",
                                             query),
-                       .output = signs_.details(GapSign::kBlindQuery, query).front().first,
+                       .output = counts.blind.begin()->first,
                        .remedy = "Let the clients' requests reach these tables, or correct the "
                                  "query's tables and database"});
     }
@@ -202,7 +207,7 @@ class EvidenceGaps {
 
   const run::Scenario& data_;
   const GapEvidence& given_;
-  SignTable signs_;
+  const RunEvidence& counts_;
   TestEvidence evidence_;
   std::vector<Gap> gaps_;
 };

@@ -1,8 +1,5 @@
 // A sound command may fail while another fault has taken its server or its quorum. So failures have
 // weights: one in a calm system is enough for a gap, and it takes three of the others.
-//
-// The subject of a sign is the name of a fault, a blank, the letter of the Use, and the command.
-// The detail of a failure is its end, a bar, and its output.
 #include "sim/run/gaps/fault_commands.h"
 
 #include <fmt/format.h>
@@ -20,8 +17,8 @@ constexpr uint64_t kWeightOfCalmFailure = 3;
 constexpr Duration kRecoveryFromFault = 5s;
 
 // The faults of the scenario that cannot strike without a command of that use.
-std::set<std::string> faults_that_need(FaultCommands::Use use, const run::Scenario& data) {
-  if (use == FaultCommands::Use::kFault) return {std::string(to_string(FaultKind::kCommand))};
+std::set<std::string> faults_that_need(CommandUse use, const run::Scenario& data) {
+  if (use == CommandUse::kFault) return {std::string(to_string(FaultKind::kCommand))};
   std::set<std::string> faults;
   for (const run::Dose& dose : data.faults().dose()) {
     const bool is_off = (dose.has_slots() && dose.slots() == 0) ||
@@ -32,28 +29,46 @@ std::set<std::string> faults_that_need(FaultCommands::Use use, const run::Scenar
   return faults;
 }
 
-Gap gap_of_command(const std::string& subject, const std::string& detail, uint64_t runs) {
-  const size_t blank = subject.find(' ');
-  const std::string fault = subject.substr(0, blank);
-  const bool is_leader = subject.at(blank + 1) == static_cast<char>(FaultCommands::Use::kLeader);
-  const size_t bar = detail.find('|');
-  const std::string output = detail.substr(bar + 1);
+// The heaviest of the `failures` of a command. Those that differ only in numbers count as one.
+FaultCommands::Failure commonest_failure(const ByName<TextCounts>& failures) {
+  TextCounts weights;
+  ByName<FaultCommands::Failure> by_text;
+  for (const auto& [end, outputs] : failures) {
+    for (const auto& [output, weight] : outputs) {
+      const std::string text = fmt::format("{}|{}", end, output);
+      weights[text] += weight;
+      by_text[text] = {.end = end, .output = output};
+    }
+  }
+  return by_text.at(commonest_text(weights).first);
+}
+
+bool has_only_failed(const CommandCounts& counts) {
+  uint64_t weight = 0;
+  for (const auto& [end, outputs] : counts.failures) weight += total_of(outputs);
+  return weight >= kWeightOfCalmFailure && counts.successful_runs == 0;
+}
+
+Gap gap_of_command(const std::string& fault, CommandUse use, const std::string& command,
+                   const FaultCommands::Failure& failure, uint64_t runs) {
+  const bool is_leader = use == CommandUse::kLeader;
   return {.kind = Gap::Kind::kNoFault,
           .subject = fault,
           .cause = fmt::format(
               "{} `{}` never succeeded{}{}; it {}{}",
-              is_leader ? "the leader command" : "the fault's command", subject.substr(blank + 2),
+              is_leader ? "the leader command" : "the fault's command", command,
               runs == 1 ? "" : fmt::format(" in {} runs", runs),
               is_leader ? fmt::format(", so no {} could strike the leader", fault) : "",
-              detail.substr(0, bar), output.empty() ? " without any output" : ", and printed"),
-          .output = output,
+              failure.end, failure.output.empty() ? " without any output" : ", and printed"),
+          .output = failure.output,
           .remedy = is_leader ? "Let it exit with 0 on the node that leads, before the faults end"
                               : "Repair the command, so that it exits with 0 if it had its effect"};
 }
 
 }  // namespace
 
-void FaultCommands::note(Use use, const std::string& command, std::optional<Failure> failure) {
+void FaultCommands::note(CommandUse use, const std::string& command,
+                         std::optional<Failure> failure) {
   Outcomes& outcomes = commands_[{use, command}];
   if (!failure) {
     outcomes.has_succeeded = true;
@@ -64,16 +79,15 @@ void FaultCommands::note(Use use, const std::string& command, std::optional<Fail
   outcomes.last = std::move(*failure);
 }
 
-void FaultCommands::add_signs(const run::Scenario& data, Tally& signs) const {
+void FaultCommands::add_evidence(const run::Scenario& data, RunEvidence& evidence) const {
   for (const auto& [key, outcomes] : commands_) {
     const auto& [use, command] = key;
     for (const std::string& fault : faults_that_need(use, data)) {
-      const std::string subject = fmt::format("{} {}{}", fault, static_cast<char>(use), command);
+      CommandCounts& counts = evidence.faults[fault].commands[use][command];
       if (outcomes.has_succeeded) {
-        signs.emplace_back(gap_sign(GapSign::kCommandOk, subject), 1);
+        ++counts.successful_runs;
       } else {
-        const std::string detail = fmt::format("{}|{}", outcomes.last.end, outcomes.last.output);
-        signs.emplace_back(gap_sign(GapSign::kCommandFailed, subject, detail), outcomes.weight);
+        counts.failures[outcomes.last.end][outcomes.last.output] += outcomes.weight;
       }
     }
   }
@@ -94,21 +108,15 @@ void FaultCommands::on_event(const TraceEvent& event) {
 }
 
 std::vector<Gap> failed_fault_commands(const GapEvidence& evidence) {
-  std::set<std::string> successes;
-  std::map<std::string, Tally> failures;  // by subject: the details
-  for (const auto& [name, count] : evidence.signs) {
-    const size_t tab = name.find('\t');
-    if (name.starts_with(static_cast<char>(GapSign::kCommandOk)))
-      successes.insert(name.substr(1, tab - 1));
-    if (name.starts_with(static_cast<char>(GapSign::kCommandFailed)))
-      failures[name.substr(1, tab - 1)].emplace_back(name.substr(tab + 1), count);
-  }
   std::vector<Gap> gaps;
-  for (const auto& [subject, details] : failures) {
-    uint64_t weight = 0;
-    for (const auto& detail : details) weight += detail.second;
-    if (weight < kWeightOfCalmFailure || successes.contains(subject)) continue;
-    gaps.push_back(gap_of_command(subject, commonest_text(details).first, evidence.runs));
+  for (const auto& [fault, of_fault] : evidence.counts.faults) {
+    for (const auto& [use, commands] : of_fault.commands) {
+      for (const auto& [command, counts] : commands) {
+        if (!has_only_failed(counts)) continue;
+        gaps.push_back(
+            gap_of_command(fault, use, command, commonest_failure(counts.failures), evidence.runs));
+      }
+    }
   }
   return gaps;
 }

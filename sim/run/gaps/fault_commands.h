@@ -17,7 +17,6 @@ namespace seedbed {
 
 class FaultCommands final : public EventSink {
  public:
-  enum class Use : char { kLeader = 'l', kFault = 'f' };
   // No text has a control character.
   struct Failure {
     std::string end;     // "exited with status 1"
@@ -28,10 +27,10 @@ class FaultCommands final : public EventSink {
   };
 
   // `command` is as in the scenario, on one line. Without a `failure`, it has succeeded.
-  void note(Use use, const std::string& command, std::optional<Failure> failure);
+  void note(CommandUse use, const std::string& command, std::optional<Failure> failure);
 
-  // Appends the signs that failed_fault_commands() reads. `data` is the run's resolved scenario.
-  void add_signs(const run::Scenario& data, Tally& signs) const;
+  // Adds the counts that failed_fault_commands() reads. `data` is the run's resolved scenario.
+  void add_evidence(const run::Scenario& data, RunEvidence& evidence) const;
 
   EventKinds interests() const override;
   void on_event(const TraceEvent& event) override;
@@ -43,7 +42,7 @@ class FaultCommands final : public EventSink {
     Failure last;
   };
 
-  std::map<std::pair<Use, std::string>, Outcomes> commands_;
+  std::map<std::pair<CommandUse, std::string>, Outcomes> commands_;
   uint64_t faults_in_effect_ = 0;  // without commands
   Time recovered_ = kStart;        // from the last fault that has ended
 };

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "sim/run/draw.h"
+#include "sim/run/evidence/evidence_codec.h"
 #include "sim/run/gaps/fault_commands.h"
 #include "sim/run/gaps/fault_obstacles.h"
 #include "sim/run/plan/fault_mix.h"
@@ -164,7 +165,9 @@ void warn_of_futile_faults(RunResult& result, const Scenario& scenario) {
   if (result.verdict == Verdict::kViolation || result.verdict == Verdict::kLiveness ||
       result.run_end == RunEnd::kStopped)
     return;
-  add_futile_faults(scenario, {.signs = result.gap_signs, .faults = result.faults}, result.gaps);
+  add_futile_faults(scenario,
+                    {.counts = decode_evidence(result.gap_signs), .faults = result.faults},
+                    result.gaps);
   result.warnings = sentences_of(result.gaps);
 }
 

@@ -8,6 +8,7 @@
 #include <map>
 #include <utility>
 
+#include "sim/run/evidence/evidence_codec.h"
 #include "sim/run/gaps/test_evidence.h"
 #include "sim/run/plan/phases.h"
 #include "sim/run/roles/program_roles.h"
@@ -44,15 +45,15 @@ std::string without_numbers(std::string text) {
 class GapFinder {
  public:
   GapFinder(const run::Scenario& data, const GapEvidence& evidence)
-      : data_(data), evidence_(evidence), signs_(evidence.signs) {}
+      : data_(data), evidence_(evidence), counts_(evidence.counts) {}
 
   std::vector<Gap> find() {
     find_operations_never_ok();
     find_clients_that_left();
     find_silent_faults();
-    find_outside_data(GapSign::kOutsideData,
+    find_outside_data(counts_.outside_data,
                       "Keep the data under /data, or name its folder in the role's data_path");
-    find_outside_data(GapSign::kPrivateData,
+    find_outside_data(counts_.private_data,
                       "Keep the data in the service `disk`, or test with protocol: \"servers\"");
     for (Gap& gap : gaps_of_evidence(data_, evidence_)) {
       if (!is_declared(gap.kind, gap.subject)) add(std::move(gap));
@@ -62,10 +63,6 @@ class GapFinder {
   }
 
  private:
-  uint64_t count(GapSign sign, const std::string& subject) const {
-    return signs_.count(sign, subject);
-  }
-
   bool is_declared(GapKind kind, std::string_view subject) const {
     return declares(data_, kind, [&](std::string_view declared) { return declared == subject; });
   }
@@ -82,14 +79,14 @@ class GapFinder {
   }
 
   void find_operations_never_ok() {
-    for (const std::string& kind : signs_.subjects(GapSign::kTried)) {
-      if (count(GapSign::kOk, kind) > 0 || is_declared(GapKind::kNeverOk, kind)) continue;
-      const auto [error, times] = commonest_text(signs_.details(GapSign::kError, kind));
+    for (const auto& [kind, operations] : counts_.operations) {
+      if (operations.ok > 0 || is_declared(GapKind::kNeverOk, kind)) continue;
+      const auto [error, times] = commonest_text(operations.errors);
       add({.kind = GapKind::kNeverOk,
            .subject = kind,
            .cause = fmt::format(
                "no `{}` ended ok, of {} tried{}, so no check has seen one take effect; {}", kind,
-               count(GapSign::kTried, kind), in_runs(),
+               operations.tried, in_runs(),
                times == 0 ? "none recorded an error"
                           : fmt::format("the commonest error ({}x)", times)),
            .output = error,
@@ -98,13 +95,13 @@ class GapFinder {
   }
 
   void find_clients_that_left() {
-    for (const std::string& role : signs_.subjects(GapSign::kClientLeft)) {
-      if (is_declared(GapKind::kClientLeft, role)) continue;
+    for (const auto& [role, counts] : counts_.roles) {
+      if (counts.clients_left == 0 || is_declared(GapKind::kClientLeft, role)) continue;
       add({.kind = GapKind::kClientLeft,
            .subject = role,
            .cause = fmt::format("a client of the role {} left before its final turns ({}x{}), and "
                                 "no fault ended it, so it checked nothing after the faults",
-                                role, count(GapSign::kClientLeft, role), in_runs()),
+                                role, counts.clients_left, in_runs()),
            .remedy = "Let it go on after an error, until its turns end"});
     }
   }
@@ -114,14 +111,15 @@ class GapFinder {
     const Tally& faults = evidence_.faults;
     bool is_explained = false;
     for (const auto& [fault, fired] : faults) {
-      const uint64_t due = count(GapSign::kDueInSetup, fault);
+      const FaultCounts counts = record_named(counts_.faults, fault);
+      const uint64_t due = counts.due_in_setup;
       if (fired > 0 || due == 0 || is_declared(GapKind::kNoFault, fault)) continue;
       is_explained = true;
       add({.kind = GapKind::kNoFault,
            .subject = fault,
            .cause = fmt::format("no {} fired{}: {} were due during the set-up, which took {} ms; "
                                 "faults begin at {} ms and end at {} ms",
-                                fault, in_runs(), due, count(GapSign::kSetupMs, fault) / due,
+                                fault, in_runs(), due, (counts.setup_time / due).count(),
                                 faults_begin(data_) / 1ms, faults_end(data_) / 1ms),
            .remedy = "Add faults { after_setup: true }, so that those times count from the end of "
                      "the set-up"});
@@ -142,13 +140,13 @@ class GapFinder {
   }
 
   void find_missing_reads() {
-    const uint64_t writes = signs_.count(GapSign::kWrites);
+    const uint64_t writes = counts_.writes.acknowledged;
     if ((!data_.has_history() && data_.checker().empty()) || writes == 0 ||
-        signs_.count(GapSign::kReads) > 0 || is_declared(GapKind::kNeverRead, ""))
+        counts_.writes.reads > 0 || is_declared(GapKind::kNeverRead, ""))
       return;
     // Reads that never succeed are the gap never_ok.
-    for (const std::string& kind : signs_.subjects(GapSign::kTried)) {
-      if (signs_.count(GapSign::kOk, kind) == 0) return;
+    for (const auto& [kind, operations] : counts_.operations) {
+      if (operations.ok == 0) return;
     }
     add({.kind = GapKind::kNeverRead,
          .cause = fmt::format("no operation read anything, so none could contradict a write ({} "
@@ -157,9 +155,9 @@ class GapFinder {
          .remedy = "Let the clients read what they have written, at least in their final turns"});
   }
 
-  void find_outside_data(GapSign sign, std::string_view remedy) {
-    for (const std::string& reader : signs_.subjects(sign)) {
-      const std::string file = commonest_text(signs_.details(sign, reader)).first;
+  void find_outside_data(const OutsideFiles& outside, std::string_view remedy) {
+    const auto add_reader = [&](const std::string& reader, const TextCounts& files) {
+      const std::string file = commonest_text(files).first;
       add({.kind = GapKind::kOutsideData,
            .subject = reader,
            .cause = fmt::format(
@@ -168,76 +166,25 @@ class GapFinder {
                reader, file),
            .place = file,
            .remedy = std::string(remedy)});
-    }
+    };
+    if (!outside.without_role.empty()) add_reader("a server", outside.without_role);
+    for (const auto& [role, files] : outside.by_role)
+      add_reader("a server of the role " + role, files);
   }
 
   const run::Scenario& data_;
   const GapEvidence& evidence_;
-  SignTable signs_;
+  const RunEvidence& counts_;
   std::vector<Gap> gaps_;
 };
 
 }  // namespace
 
-std::string gap_sign(GapSign sign, std::string_view subject, std::string_view detail) {
-  return fmt::format("{}{}\t{}", static_cast<char>(sign), subject, detail);
-}
-
-uint64_t count_of_sign(const Tally& signs, GapSign sign) { return SignTable(signs).count(sign); }
-
-SignTable::SignTable(const Tally& signs) {
-  for (const auto& [name, count] : signs) {
-    const size_t tab = name.find('\t');
-    if (tab == 0 || tab == std::string::npos) continue;
-    counts_[{static_cast<GapSign>(name[0]), name.substr(1, tab - 1)}][name.substr(tab + 1)] +=
-        count;
-  }
-}
-
-const SignTable::Details& SignTable::find(GapSign sign, const std::string& subject) const {
-  static const Details kNone;
-  const auto found = counts_.find({sign, subject});
-  return found == counts_.end() ? kNone : found->second;
-}
-
-std::vector<std::string> SignTable::subjects(GapSign sign) const {
-  std::vector<std::string> all;
-  for (auto at = counts_.lower_bound({sign, ""}); at != counts_.end() && at->first.first == sign;
-       ++at)
-    all.push_back(at->first.second);
-  return all;
-}
-
-Tally SignTable::details(GapSign sign, const std::string& subject) const {
-  const Details& found = find(sign, subject);
-  return {found.begin(), found.end()};
-}
-
-uint64_t SignTable::count(GapSign sign) const {
-  uint64_t sum = 0;
-  for (const std::string& subject : subjects(sign)) sum += count(sign, subject);
-  return sum;
-}
-
-uint64_t SignTable::count(GapSign sign, const std::string& subject) const {
-  uint64_t sum = 0;
-  for (const auto& entry : find(sign, subject)) sum += entry.second;
-  return sum;
-}
-
-uint64_t SignTable::count(GapSign sign, const std::string& subject,
-                          const std::string& detail) const {
-  const Details& all = find(sign, subject);
-  const auto found = all.find(detail);
-  return found == all.end() ? 0 : found->second;
-}
-
-std::pair<std::string, uint64_t> commonest_text(const Tally& texts) {
+std::pair<std::string, uint64_t> commonest_text(const TextCounts& texts) {
   std::map<std::string, std::pair<std::string, uint64_t>> groups;
   for (const auto& [text, count] : texts) {
-    auto& [example, sum] = groups.try_emplace(without_numbers(text), text, 0).first->second;
-    example = std::min(example, text);  // whatever the order of the runs
-    sum += count;
+    // The first text of a group in alphabetical order stands for it.
+    groups.try_emplace(without_numbers(text), text, 0).first->second.second += count;
   }
   std::pair<std::string, uint64_t> commonest;
   for (const auto& entry : groups) {
@@ -273,12 +220,11 @@ std::vector<Gap> gaps_in(const run::Scenario& data, const GapEvidence& evidence)
   return names_programs(data) ? GapFinder(data, evidence).find() : std::vector<Gap>();
 }
 
-std::vector<std::string> busy_clients_in(const Tally& signs) {
-  const SignTable table(signs);
+std::vector<std::string> busy_clients_in(const RunEvidence& evidence) {
   std::vector<std::string> sentences;
-  for (const std::string& role : table.subjects(GapSign::kTurnsSkipped)) {
-    const uint64_t skipped = table.count(GapSign::kTurnsSkipped, role);
-    const uint64_t due = skipped + table.count(GapSign::kTurnsTaken, role);
+  for (const auto& [role, counts] : evidence.roles) {
+    const uint64_t skipped = counts.turns_skipped;
+    const uint64_t due = skipped + counts.turns_taken;
     if (skipped * 3 <= due) continue;
     sentences.push_back(
         fmt::format("busy clients of the role {} skipped about {} % of their turns. For the full "
@@ -288,15 +234,12 @@ std::vector<std::string> busy_clients_in(const Tally& signs) {
   return sentences;
 }
 
-std::vector<std::string> omitted_operations_in(const Tally& signs) {
-  return SignTable(signs).subjects(GapSign::kOmitted);
-}
-
 void warn_of_gaps(RunResult& result, const run::Scenario& data) {
   const bool has_failed =
       result.verdict == Verdict::kViolation || result.verdict == Verdict::kLiveness;
   if (has_failed || result.run_end == RunEnd::kStopped) return;
-  result.gaps = gaps_in(data, {.signs = result.gap_signs, .faults = result.faults});
+  result.gaps =
+      gaps_in(data, {.counts = decode_evidence(result.gap_signs), .faults = result.faults});
   result.warnings = sentences_of(result.gaps);
 }
 

@@ -1,7 +1,8 @@
 #include "sim/run/gaps/test_evidence.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
-#include <cstdlib>
 #include <tuple>
 
 #include "sim/fault/catalogue.h"
@@ -11,28 +12,23 @@
 namespace seedbed {
 namespace {
 
-NodeEvidence evidence_of_node(const SignTable& signs, NodeEvidence node) {
-  const auto count = [&](GapSign sign) { return signs.count(sign, node.role, node.name); };
-  node.listens = count(GapSign::kListens) > 0;
-  node.connections = count(GapSign::kConnections);
-  node.messages = count(GapSign::kMessages);
-  node.exits = count(GapSign::kExits);
-  node.log_lines = count(GapSign::kLogLines);
-  const std::string prefix = node.name + " ";
-  for (const auto& [detail, times] : signs.details(GapSign::kStruck, node.role)) {
-    if (detail.starts_with(prefix)) node.faults[detail.substr(prefix.size())] += times;
-  }
-  return node;
-}
-
-std::vector<NodeEvidence> evidence_of_nodes(const SignTable& signs) {
+std::vector<NodeEvidence> evidence_of_nodes(const RunEvidence& evidence) {
   std::vector<NodeEvidence> nodes;
-  for (const GapSign side : {GapSign::kServer, GapSign::kClient}) {
-    for (const std::string& role : signs.subjects(side)) {
-      for (const auto& [name, runs] : signs.details(side, role)) {
-        nodes.push_back(evidence_of_node(
-            signs,
-            {.role = role, .name = name, .is_client = side == GapSign::kClient, .runs = runs}));
+  for (const auto& [role, of_role] : evidence.roles) {
+    for (const auto& [name, node] : of_role.nodes) {
+      for (const bool is_client : {false, true}) {
+        const uint64_t runs = is_client ? node.client_runs : node.server_runs;
+        if (runs == 0) continue;
+        nodes.push_back({.role = role,
+                         .name = name,
+                         .is_client = is_client,
+                         .runs = runs,
+                         .faults = node.faults,
+                         .listens = node.listening_runs > 0,
+                         .connections = node.connections,
+                         .messages = node.messages,
+                         .exits = node.exits,
+                         .log_lines = node.log_lines});
       }
     }
   }
@@ -40,6 +36,62 @@ std::vector<NodeEvidence> evidence_of_nodes(const SignTable& signs) {
     return std::tuple(node.is_client, node.name.size(), node.name, node.role);
   });
   return nodes;
+}
+
+// The kind of bug that cannot show without `precondition`, and why.
+std::string_view phrase_of_unmet(Precondition precondition) {
+  switch (precondition) {
+    case Precondition::kRepeatedRequest: return "duplicates (no request arrived twice)";
+    case Precondition::kFaultDuringOperation: return "half-done work (no fault met an operation)";
+    case Precondition::kOverlappingWrites:
+      return "lost updates (no two writes of one key overlapped)";
+    case Precondition::kReadAfterPowerCut:
+      return "missing syncs (no power cut came between a write and a read)";
+    case Precondition::kSeparatedReplicas:
+      return "split brain (replicas were never separated while both were asked)";
+    case Precondition::kReadOfStaleReplica:
+      return "stale reads (no replica was read both before and after a write through another)";
+  }
+  return "unknown";
+}
+
+// A sentence for each near match that any run had.
+std::set<std::string> near_match_sentences(const RunEvidence& evidence) {
+  std::set<std::string> sentences;
+  for (const auto& [sentence, runs] : evidence.doubts.earlier_near_matches)
+    sentences.insert(sentence);
+  for (const auto& [role, of_role] : evidence.roles) {
+    for (const auto& [pattern, counts] : of_role.near_matches) {
+      const std::string beginning = fmt::format("{} logged `{}`, but ", role, pattern);
+      if (counts.literal_runs > 0)
+        sentences.insert(beginning +
+                         "as a regular expression that pattern does not match its own text");
+      for (const auto& [other, runs] : counts.other_role_runs)
+        sentences.insert(
+            fmt::format("{}that pattern only searches the log of {}", beginning, other));
+    }
+  }
+  return sentences;
+}
+
+// A sentence for each doubt that all examined runs had.
+std::vector<std::string> doubt_sentences(const DoubtCounts& doubts) {
+  TextCounts all = doubts.earlier_doubts;
+  for (const auto& [replica, runs] : doubts.unasked_replicas)
+    all[fmt::format("no client asked {}, so its answers were not checked", replica)] += runs;
+  all["each client always writes the same value, so a stale read looks like a fresh one"] +=
+      doubts.constant_value_runs;
+  all["no operation has a result, so the checker sees nothing that a server answered"] +=
+      doubts.resultless_runs;
+  for (const auto& [function, results] : doubts.empty_results) {
+    for (const auto& [result, runs] : results)
+      all[fmt::format("every `{}` returned {}", function, result)] += runs;
+  }
+  std::vector<std::string> sentences;
+  for (const auto& [sentence, runs] : all) {
+    if (runs > 0 && runs == doubts.examined_runs) sentences.push_back(sentence);
+  }
+  return sentences;
 }
 
 // A fault of links has clients among its targets, which are only on the side of its servers. If it
@@ -60,60 +112,53 @@ std::set<NodeId> nodes_struck_by(const Fault& fault, const std::vector<NodeId>& 
 
 }  // namespace
 
-TestEvidence evidence_in(const Tally& signs) {
-  const SignTable table(signs);
+TestEvidence evidence_in(const RunEvidence& counts) {
   TestEvidence evidence;
-  evidence.nodes = evidence_of_nodes(table);
-  evidence.has_machines = table.count(GapSign::kHasMachines) > 0;
-  evidence.writes = table.count(GapSign::kWrites);
-  evidence.reads = table.count(GapSign::kReads);
-  evidence.read_back = table.count(GapSign::kReadBack);
-  evidence.unknown = table.count(GapSign::kUnknown);
+  evidence.nodes = evidence_of_nodes(counts);
+  evidence.has_machines = counts.machine_runs > 0;
+  evidence.writes = counts.writes.acknowledged;
+  evidence.reads = counts.writes.reads;
+  evidence.read_back = counts.writes.read_back;
+  evidence.unknown = counts.unknown_operations;
   std::tie(evidence.unknown_error, evidence.unknown_error_count) =
-      commonest_text(table.details(GapSign::kUnknownError, ""));
-  for (const std::string& name : table.subjects(GapSign::kUnresolved)) {
-    UnresolvedName& unresolved = evidence.unresolved_names[name];
-    for (const auto& [role, look_ups] : table.details(GapSign::kUnresolved, name)) {
+      commonest_text(counts.unknown_errors);
+  for (const auto& [name, of_name] : counts.unresolved_names) {
+    for (const auto& [role, look_ups] : of_name.look_ups) {
+      UnresolvedName& unresolved = evidence.unresolved_names[name];
       unresolved.roles.insert(role);
       unresolved.look_ups += look_ups;
     }
   }
-  for (const std::string& name : table.subjects(GapSign::kEmptyTable)) {
-    if (table.count(GapSign::kFilledTable, name) == 0) evidence.empty_tables.push_back(name);
+  for (const auto& [name, table] : counts.tables) {
+    if (table.filled == 0) evidence.empty_tables.push_back(name);
   }
-  for (const std::string& bug : table.subjects(GapSign::kNoChance)) {
-    if (table.count(GapSign::kNoChance, bug) == table.count(GapSign::kSurveyedRun))
-      evidence.no_chance.push_back(bug);
+  const PreconditionCounts& preconditions = counts.preconditions;
+  for (const auto& [precondition, runs] : preconditions.unmet_runs) {
+    if (runs == preconditions.examined_runs)
+      evidence.no_chance.emplace_back(phrase_of_unmet(precondition));
   }
-  for (const std::string& ms : table.subjects(GapSign::kSeparatedMs))
-    evidence.longest_partition_ms =
-        std::max<uint64_t>(evidence.longest_partition_ms, std::strtoull(ms.c_str(), nullptr, 10));
-  evidence.doubts = table.subjects(GapSign::kNearMatch);
-  for (const std::string& doubt : table.subjects(GapSign::kDoubt)) {
-    if (table.count(GapSign::kDoubt, doubt) == table.count(GapSign::kDoubtedRun))
-      evidence.doubts.push_back(doubt);
-  }
+  evidence.longest_partition_ms =
+      static_cast<uint64_t>(preconditions.longest_partition.length.count());
+  for (const std::string& sentence : near_match_sentences(counts))
+    evidence.doubts.push_back(sentence);
+  for (std::string& sentence : doubt_sentences(counts.doubts))
+    evidence.doubts.push_back(std::move(sentence));
   return evidence;
 }
 
-std::string sign_of_node(GapSign sign, const Setup& setup, NodeId node, std::string_view fault) {
+NodeCounts& counts_of_node(RunEvidence& evidence, const Setup& setup, NodeId node) {
   const run::Role* role = role_of(*setup.scenario, node);
-  std::string detail = name_in_run(setup, node);
-  if (!fault.empty()) (detail += ' ') += fault;
-  return gap_sign(sign, role == nullptr ? std::string_view() : role->name(), detail);
+  return evidence.roles[role == nullptr ? "" : role->name()].nodes[name_in_run(setup, node)];
 }
 
-void count_further_targets(const Setup& setup, const FaultPlan& applied, Tally& signs) {
-  if (!names_programs(*setup.scenario)) return;
-  std::map<std::string, uint64_t> counts;
+void count_further_targets(const Setup& setup, const FaultPlan& applied, RunEvidence& evidence) {
   for (const Fault& fault : applied.faults) {
     if (fault.targets.empty()) continue;  // it was aimed at the leader
     for (const NodeId node : nodes_struck_by(fault, setup.servers)) {
       if (node != fault.targets.front())
-        ++counts[sign_of_node(GapSign::kStruck, setup, node, info(fault.kind).name)];
+        ++counts_of_node(evidence, setup, node).faults[std::string(info(fault.kind).name)];
     }
   }
-  signs.insert(signs.end(), counts.begin(), counts.end());
 }
 
 }  // namespace seedbed

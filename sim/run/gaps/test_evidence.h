@@ -1,7 +1,6 @@
-// TestEvidence: what runs of programs did to each node, and what their checks could see. It is read
-// from the signs of gaps (sim/run/gaps/gaps.h), so it describes one run or any number of them.
+// TestEvidence: what a report says about the RunEvidence of one run or of any number of them.
 //
-//   const TestEvidence evidence = evidence_in(totals.gap_signs);
+//   const TestEvidence evidence = evidence_in(decode_evidence(totals.gap_signs));
 //   for (const NodeEvidence& node : evidence.nodes) print(node.name, node.connections);
 #pragma once
 
@@ -38,7 +37,7 @@ struct TestEvidence {
   std::vector<NodeEvidence> nodes;  // the servers first; empty without programs
   // True for real servers. Otherwise no node has connections, and exits and logs are not counted.
   bool has_machines = false;
-  uint64_t writes = 0;  // see GapSign::kWrites, kReads and kReadBack
+  uint64_t writes = 0;  // see WriteCounts
   uint64_t reads = 0;
   uint64_t read_back = 0;
   uint64_t unknown = 0;       // operations that ended so
@@ -51,17 +50,16 @@ struct TestEvidence {
   uint64_t longest_partition_ms = 0;      // between servers of which both were asked
 };
 
-TestEvidence evidence_in(const Tally& signs);
+TestEvidence evidence_in(const RunEvidence& counts);
 
 // The gaps that follow from the evidence, also those that the scenario declares.
 std::vector<Gap> gaps_of_evidence(const run::Scenario& data, const GapEvidence& evidence);
 
-// The name of a sign about `node`. Only GapSign::kStruck has a `fault`.
-std::string sign_of_node(GapSign sign, const Setup& setup, NodeId node,
-                         std::string_view fault = {});
+// The record of `node` in `evidence`, which is made if there is none.
+NodeCounts& counts_of_node(RunEvidence& evidence, const Setup& setup, NodeId node);
 
 // Adds the nodes that the faults of `applied` have struck beside their first target, which is the
 // only one that events name.
-void count_further_targets(const Setup& setup, const FaultPlan& applied, Tally& signs);
+void count_further_targets(const Setup& setup, const FaultPlan& applied, RunEvidence& evidence);
 
 }  // namespace seedbed

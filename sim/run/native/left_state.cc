@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "sim/core/join.h"
+#include "sim/run/evidence/probe_codec.h"
 #include "sim/run/native/globals.h"
 
 namespace seedbed {
@@ -84,15 +85,13 @@ void withdraw_if_globals_matter(RunResult& result, const std::optional<RunResult
 
 void note_changed_globals(RunResult& result) {
   for (const std::string& name : Globals::of_process().suspects())
-    result.probes.emplace_back(fmt::format("{}: {}", kChangedGlobalProbe, name), 1);
+    result.probes.emplace_back(name_with_detail(kChangedGlobalProbe, name), 1);
 }
 
 std::string changed_globals_text(const Tally& probes) {
-  const std::string prefix = fmt::format("{}: ", kChangedGlobalProbe);
   std::set<std::string> names;
-  for (const auto& [probe, count] : probes) {
-    if (probe.starts_with(prefix)) names.insert(probe.substr(prefix.size()));
-  }
+  for (const auto& [name, count] : counts_by_detail(probes, kChangedGlobalProbe))
+    names.insert(name);
   return names.empty() ? "" : globals_text(names);
 }
 

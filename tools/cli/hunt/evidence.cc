@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "sim/core/join.h"
+#include "sim/run/evidence/evidence_codec.h"
 #include "sim/run/gaps/test_evidence.h"
 
 namespace seedbed {
@@ -90,7 +91,7 @@ std::string role_evidence_text(const NodeEvidence& role, bool has_machines) {
 Json evidence_json(const Hunt& hunt) {
   Json scenarios = Json::array();
   for (size_t i = 0; i < std::min(hunt.selections.size(), hunt.result.scenarios.size()); ++i) {
-    const TestEvidence evidence = evidence_in(hunt.result.scenarios[i].gap_signs);
+    const TestEvidence evidence = evidence_in(decode_evidence(hunt.result.scenarios[i].gap_signs));
     if (evidence.nodes.empty()) continue;
     Json nodes = Json::array();
     for (const NodeEvidence& node : evidence.nodes)
@@ -118,7 +119,7 @@ Json evidence_json(const Hunt& hunt) {
 
 void add_evidence(Page& page, const Hunt& hunt, bool details) {
   if (std::ranges::any_of(hunt.result.findings, tells_of_a_bug)) return;
-  const TestEvidence evidence = evidence_in(hunt.result.totals().gap_signs);
+  const TestEvidence evidence = evidence_in(decode_evidence(hunt.result.totals().gap_signs));
   if (evidence.nodes.empty()) return;
   std::vector<std::string> roles;
   for (const NodeEvidence& role : evidence_of_roles(evidence))
@@ -148,7 +149,7 @@ void add_evidence(Page& page, const Hunt& hunt, bool details) {
   for (size_t i = 0; i < std::min(hunt.selections.size(), hunt.result.scenarios.size()); ++i) {
     const std::string name =
         hunt.selections.size() == 1 ? "" : hunt.selections[i].scenario.name + ": ";
-    const TestEvidence own = evidence_in(hunt.result.scenarios[i].gap_signs);
+    const TestEvidence own = evidence_in(decode_evidence(hunt.result.scenarios[i].gap_signs));
     if (!own.no_chance.empty())
       page.item("no chance", plain(name + join_with(own.no_chance, "; ")));
     for (const std::string& doubt : own.doubts) page.item("doubt", plain(name + doubt));

@@ -16,10 +16,11 @@
 #include "sim/report/sections.h"
 #include "sim/report/text.h"
 #include "sim/run/defaults.h"
+#include "sim/run/evidence/evidence_codec.h"
+#include "sim/run/evidence/probe_codec.h"
 #include "sim/run/gaps/gaps.h"
 #include "sim/run/plan/clients_only.h"
 #include "sim/run/plan/subject.h"
-#include "sim/run/roles/hidden_crashes.h"
 #include "sim/run/roles/program_roles.h"
 #include "tools/cli/common/progress.h"
 #include "tools/cli/common/reproducers.h"
@@ -299,7 +300,7 @@ Json hunt_json(const Hunt& hunt, std::string_view revision) {
       {"gap_details", to_json(result.gaps)},
       {"controls", controls_json(hunt)},
       {"evidence", evidence_json(hunt)},
-      {"skipped", busy_clients_in(totals.gap_signs)},
+      {"skipped", busy_clients_in(decode_evidence(totals.gap_signs))},
       {"unfinished", std::move(left)},
       {"lost", lost_json(hunt)},
       {"failure", why_it_failed(hunt)},
@@ -570,7 +571,7 @@ std::string hunt_text(const Hunt& hunt, bool details, const Context& context) {
   if (has_summary) {
     for (const std::string& sentence : result.missing) page.item("missing", sentence);
     add_faults(page, hunt);
-    for (const std::string& sentence : busy_clients_in(result.totals().gap_signs))
+    for (const std::string& sentence : busy_clients_in(decode_evidence(result.totals().gap_signs)))
       page.item("skipped", sentence);
     add_controls(page, hunt);
     add_evidence(page, hunt, details);

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <cctype>
-#include <map>
 #include <utility>
 
 #include "sim/child/secrets/secrets.h"
@@ -14,6 +13,7 @@
 #include "sim/explore/reproducer/replay/limit_endings.h"
 #include "sim/explore/reproducer/replay/moved_stalls.h"
 #include "sim/explore/reproducer/replay/nearby_schedules.h"
+#include "sim/run/evidence/evidence_codec.h"
 #include "sim/run/gaps/gaps.h"
 #include "sim/run/roles/program_roles.h"
 
@@ -82,9 +82,7 @@ class RegressionEvidence {
       return;
     }
     has_verdict_ = true;
-    if (schedule.is_whole) {
-      for (const auto& [sign, count] : run.gap_signs) gap_signs_[sign] += count;
-    }
+    if (schedule.is_whole) counts_ += decode_evidence(run.gap_signs);
     if (!was_evaluated(run, schedule.scenario)) return;
     was_evaluated_ = true;
     was_evaluated_under_faults_ |= had_faults(run);
@@ -107,11 +105,10 @@ class RegressionEvidence {
 
   // Without those about faults: these runs leave out the kinds that were not recorded.
   std::vector<std::string> gaps(const Scenario& scenario) const {
-    const Tally signs(gap_signs_.begin(), gap_signs_.end());
     const Tally no_faults;
     const uint64_t runs = whole_runs_ - inconclusive_whole_runs_;
     return sentences_of(
-        gaps_in(scenario.data, {.signs = signs, .faults = no_faults, .runs = runs}));
+        gaps_in(scenario.data, {.counts = counts_, .faults = no_faults, .runs = runs}));
   }
 
  private:
@@ -135,7 +132,7 @@ class RegressionEvidence {
   bool was_evaluated_ = false;
   bool was_evaluated_under_faults_ = false;
   std::string reason_;  // of a run without a verdict
-  std::map<std::string, uint64_t> gap_signs_;
+  RunEvidence counts_;  // of the conclusive runs of the whole workload
 };
 
 // Call it right after the run.
