@@ -179,6 +179,29 @@ TEST(SentenceSearches, AreFoundInTheProductExceptInCompat) {
             0u);
 }
 
+TEST(PackedEvidence, IsFoundOutsideOfTheCodec) {
+  for (const char* code :
+       {R"(result.gap_signs.emplace_back("Q" + role, 1);)",
+        "for (const auto& [name, count] : totals.gap_signs) parse(name);",
+        "decode_evidence(more); parse(run.gap_signs);",
+        "Tally gap_signs() const override { return signs_; } Tally f() { return "
+        "encode_evidence(e); }",
+        R"(probes.emplace_back(fmt::format("{}: {}", kLateProbe, role), 1);)",
+        R"(const std::string prefix = probe.name + ": ";)", "probe.first.substr(prefix.size())"}) {
+    EXPECT_EQ(check_packed_evidence({"sim/report/a.cc", code}).size(), 1u) << code;
+    EXPECT_EQ(check_packed_evidence({"sim/run/evidence/a.cc", code}).size(), 0u) << code;
+  }
+}
+
+TEST(PackedEvidence, MayBePassedToTheCodecAndCopied) {
+  for (const char* code :
+       {"evidence_in(decode_evidence(hunt.totals().gap_signs));",
+        "append_evidence(evidence, result.gap_signs);", "add({.gap_signs = result.gap_signs});",
+        "Tally gap_signs() const override {\n  RunEvidence e;\n  return encode_evidence(e);\n}",
+        "name_with_detail(kLateProbe, role)  // not in gap_signs"})
+    EXPECT_EQ(check_packed_evidence({"sim/report/a.cc", code}).size(), 0u) << code;
+}
+
 TEST(KindsOfProtocols, AreNamedOnlyByTheTableOfSubjects) {
   const std::string line = "if (protocol.runs_real_servers) return;";
   EXPECT_EQ(check_kinds_of_protocols({"sim/explore/a.cc", line}).size(), 1u);

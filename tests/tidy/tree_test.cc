@@ -79,6 +79,7 @@ TEST(Tree, HasNodesThatShareOnlyMessages) { EXPECT_EQ(broken(check_sharing), "")
 TEST(Tree, HasNoMapsInMessages) { EXPECT_EQ(broken(check_proto_maps), ""); }
 TEST(Tree, SignalsNoProgramAfterAFixedDelay) { EXPECT_EQ(broken(check_timed_signals), ""); }
 TEST(Tree, SearchesNoSentence) { EXPECT_EQ(broken(check_sentence_searches), ""); }
+TEST(Tree, PacksEvidenceOnlyInItsCodec) { EXPECT_EQ(broken(check_packed_evidence), ""); }
 TEST(Tree, AsksForPropertiesOfProtocols) { EXPECT_EQ(broken(check_kinds_of_protocols), ""); }
 TEST(Tree, HasNoNamelessTodos) { EXPECT_EQ(broken(check_todos), ""); }
 TEST(Tree, HasNoPathsOfAMachine) { EXPECT_EQ(broken(check_machine_paths), ""); }
@@ -95,7 +96,7 @@ TEST(Tree, HasNoExceptionThatExcusesNothing) {
            check_includes, check_banned_words, check_sharing, check_proto_maps, check_todos,
            check_timed_signals, check_sentence_searches, check_machine_paths, check_columns,
            check_file_length, check_function_length, check_depth, check_pragma_once,
-           check_page_title, check_oracles}) {
+           check_page_title, check_oracles, check_packed_evidence}) {
     const Findings more = all_findings(rule);
     findings.insert(findings.end(), more.begin(), more.end());
   }

@@ -158,6 +158,40 @@ Findings check_sentence_searches(const SourceFile& file) {
   return findings;
 }
 
+Findings check_packed_evidence(const SourceFile& file) {
+  if (!is_product_code(file.path) || file.path.starts_with("sim/run/evidence/")) return {};
+  // A declaration, an argument of the codec, a copy, and a function that returns an encoding.
+  static const Regex kOpaqueUse(
+      R"(Tally gap_signs(\{\})?;|(decode|append)_evidence\([^;{}]*?gap_signs\)|)"
+      R"(\.gap_signs = \w+\.gap_signs\b|)"
+      R"(gap_signs\(\) const override \{(?=((?!\breturn\b)[\s\S])*return encode_evidence\())");
+  static const Regex kProbeName(R"(\b(probe|probe\.name|k\w+Probe)\)? \+ ": "|)"
+                                R"("(\{\})+: [^"]*", (probe\b|.*\bk\w+Probe\b)|)"
+                                R"(\bprobe\.first\.(starts_with|substr|r?find)\()");
+  Findings findings;
+  if (file.text.find("gap_signs") != std::string::npos) {
+    const std::string code = code_only(file.text);
+    const std::vector<RegexMatch> opaque = kOpaqueUse.search_all(code);
+    for (size_t at = find_word(code, "gap_signs"); at != std::string_view::npos;
+         at = find_word(code, "gap_signs", at + 1)) {
+      const auto covers = [&](const RegexMatch& use) {
+        return use.position <= at && at < use.position + use[0].size();
+      };
+      if (std::ranges::any_of(opaque, covers)) continue;
+      findings.push_back({file.path, line_at(code, at), "packed-evidence",
+                          "gap_signs; use the fields of RunEvidence, and evidence_codec.h"});
+    }
+  }
+  int number = 0;
+  for (const std::string_view line : lines(file.text)) {
+    ++number;
+    if (line.find("robe") == line.npos || !kProbeName.search(line)) continue;
+    findings.push_back({file.path, number, "packed-probe",
+                        "the name of a probe; use a field of RunEvidence, or probe_codec.h"});
+  }
+  return findings;
+}
+
 Findings check_kinds_of_protocols(const SourceFile& file) {
   if (!is_product_code(file.path) || file.path.starts_with("protocols/") ||
       file.path == "sim/run/plan/subject.cc" || file.path == "sim/run/protocol.h")

@@ -32,6 +32,10 @@ Findings check_timed_signals(const SourceFile& file);
 // quote users' programs, and their wording changes; findings have fields.
 Findings check_sentence_searches(const SourceFile& file);
 
+// Only sim/run/evidence knows the stored form of evidence. Other code passes a `gap_signs` to that
+// codec or gets it from there, and neither composes nor parses the name of a probe with a detail.
+Findings check_packed_evidence(const SourceFile& file);
+
 // Only sim/run/plan/subject.cc, and the protocols that set them, name the kind of a protocol.
 Findings check_kinds_of_protocols(const SourceFile& file);
 
