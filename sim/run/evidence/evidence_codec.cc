@@ -18,7 +18,6 @@
 #include <charconv>
 #include <span>
 #include <string_view>
-#include <type_traits>
 #include <utility>
 #include <vector>
 
@@ -75,6 +74,27 @@ constexpr bool kIsByName = false;
 template <class Record>
 constexpr bool kIsByName<ByName<Record>> = true;
 
+// The part of a value that one step of a path selects. Only part_to_add_to() makes a missing one.
+
+template <class Record, class Part>
+const Part* part_to_list(const Record& record, Part Record::*member) {
+  return &(record.*member);
+}
+template <class Record, class Part>
+Part& part_to_add_to(Record& record, Part Record::*member) {
+  return record.*member;
+}
+
+template <class Key, class Part>
+const Part* part_to_list(const std::map<Key, Part>& parts, Key key) {
+  const auto found = parts.find(key);
+  return found == parts.end() ? nullptr : &found->second;
+}
+template <class Key, class Part>
+Part& part_to_add_to(std::map<Key, Part>& parts, Key key) {
+  return parts[key];
+}
+
 // Appends the entries of the field at the end of `path`.
 template <class Value, class... Path>
 void list_entries(const Value& value, FieldEntries& entries, Path... path) {
@@ -88,12 +108,8 @@ void list_entries(const Value& value, FieldEntries& entries, Path... path) {
   } else if constexpr (sizeof...(Path) == 0) {
     list_leaf(value, entries);
   } else {
-    [&]<class Step>(Step step, auto... rest) {
-      if constexpr (std::is_enum_v<Step>) {
-        if (value.contains(step)) list_entries(value.at(step), entries, rest...);
-      } else {
-        list_entries(value.*step, entries, rest...);
-      }
+    [&](auto step, auto... rest) {
+      if (const auto* part = part_to_list(value, step)) list_entries(*part, entries, rest...);
     }(path...);
   }
 }
@@ -107,12 +123,8 @@ void add_entry(Value& value, EntryTexts texts, uint64_t count, Path... path) {
   } else if constexpr (sizeof...(Path) == 0) {
     add_to_leaf(value, texts, count);
   } else {
-    [&]<class Step>(Step step, auto... rest) {
-      if constexpr (std::is_enum_v<Step>) {
-        add_entry(value[step], texts, count, rest...);
-      } else {
-        add_entry(value.*step, texts, count, rest...);
-      }
+    [&](auto step, auto... rest) {
+      add_entry(part_to_add_to(value, step), texts, count, rest...);
     }(path...);
   }
 }
