@@ -13,50 +13,6 @@
 namespace seedbed::compose_file {
 namespace {
 
-// Runs once for all seeds. The first start replaces the password, which may be in a mounted file.
-constexpr const char* kMakeCluster = R"(set -e
-printf '%s\n' "${POSTGRES_PASSWORD:-unset}" >/tmp/seedbed-password
-eval "initdb --username=\"\$POSTGRES_USER\" --auth=trust --locale=C.UTF-8 --no-sync \
-  --pwfile=/tmp/seedbed-password $POSTGRES_INITDB_ARGS"
-echo "host all all all $POSTGRES_HOST_AUTH_METHOD" >>/data/pg_hba.conf
-echo "listen_addresses = '*'" >>/data/postgresql.conf
-touch /data/uninitialised)";
-
-// The arguments are the command. The first start initialises the database, with a server that the
-// health check cannot reach. A power cut can leave empty lock files, which would stop the server.
-constexpr const char* kStartPostgres = R"sh(set -e
-PATH=$(dirname "$(command -v initdb)"):$PATH
-mkdir -p /tmp/seedbed-postgres/init
-rm -f /data/postmaster.pid /tmp/seedbed-postgres/.s.*
-if [ -e /data/uninitialised ]; then (
-  export PGHOST=/tmp/seedbed-postgres/init PGPORT=5432 PGPASSWORD="${POSTGRES_PASSWORD:-unset}"
-  [ -z "$POSTGRES_PASSWORD_FILE" ] || POSTGRES_PASSWORD=$(cat "$POSTGRES_PASSWORD_FILE")
-  [ -z "$POSTGRES_DB_FILE" ] || POSTGRES_DB=$(cat "$POSTGRES_DB_FILE")
-  export POSTGRES_PASSWORD POSTGRES_DB="${POSTGRES_DB:-$POSTGRES_USER}"
-  sql() { psql -Xq -v ON_ERROR_STOP=1 -U "$POSTGRES_USER" -d "$POSTGRES_DB" "$@"; }
-  "$@" -c listen_addresses= -k $PGHOST -p $PGPORT &
-  server=$!
-  until pg_isready -q -U "$POSTGRES_USER" -d postgres; do kill -0 $server; sleep 0.2; done
-  { echo "ALTER ROLE CURRENT_USER PASSWORD :'password';"
-    [ "$POSTGRES_DB" = postgres ] || echo 'CREATE DATABASE :"db";'
-  } | sql -d postgres -v password="$POSTGRES_PASSWORD" -v db="$POSTGRES_DB"
-  PGPASSWORD=$POSTGRES_PASSWORD
-  for file in /docker-entrypoint-initdb.d/*; do
-    case $file in
-      *.sh) if [ -x "$file" ]; then "$file"; else bash -e "$file"; fi ;;
-      *.sql) sql -f "$file" ;;
-      *.sql.gz) gzip -t "$file"; gzip -dc "$file" | sql ;;
-      *.sql.xz) xz -t "$file"; xz -dc "$file" | sql ;;
-      *.sql.zst) zstd -qt "$file"; zstd -dc "$file" | sql ;;
-    esac
-  done
-  kill -INT $server
-  wait $server
-  rm /data/uninitialised
-  sync
-) fi
-exec "$@")sh";
-
 struct ImageName {
   std::string repository;
   std::string tag;
@@ -156,11 +112,12 @@ void stand_in_for_postgres(RoleDraft& role, const std::string& tag, Warnings& wa
   if (is_set("POSTGRES_INITDB_ARGS") && is_set("POSTGRES_PASSWORD"))
     variables.try_emplace("PGPASSWORD", variables["POSTGRES_PASSWORD"]);
   role.stop_signal = "SIGINT";
-  role.data_image = command_line({"sh", "-c", kMakeCluster});
+  role.data_image = command_line({"sh", "-c", image_scripts().at("make_postgres.sh")});
   role.is_stand_in = true;
   // No server of the host uses that folder. As an option, it also holds with another config_file.
   role.command.insert(role.command.begin() + 1, {"-k", "/tmp/seedbed-postgres"});
-  role.command.insert(role.command.begin(), {"sh", "-c", kStartPostgres, "sh"});
+  role.command.insert(role.command.begin(),
+                      {"sh", "-c", image_scripts().at("start_postgres.sh"), "sh"});
   // Puts the version into the log, and the program's hash into reproducers.
   role.add("setup", "postgres --version", place);
 }

@@ -2,6 +2,9 @@
 // mariadb and mysql.
 #pragma once
 
+#include <map>
+#include <string>
+
 #include "sim/compose/role_draft.h"
 
 namespace seedbed::compose_file {
@@ -16,5 +19,9 @@ Words sql_client_of(const Service& service);
 // True if `word`, as the first of a command of `service`, runs the program `name` that an official
 // image has in /usr/local/bin, and not a file of the user's.
 bool runs_program_of_image(const Service& service, const std::string& word, const char* name);
+
+// The files of sim/compose/scripts, by name. Scenarios hold their text, so a change to more than
+// their comments makes `regress` see another scenario in each reproducer with such a database.
+std::map<std::string, std::string> image_scripts();
 
 }  // namespace seedbed::compose_file

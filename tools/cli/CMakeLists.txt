@@ -44,6 +44,8 @@ seedbed_library(cli_optional DEPENDS
 seedbed_link_optional(seedbed_cli seedbed::cli_optional)
 # The archives call each other. A test that enters only one command may need a third pass.
 set_target_properties(seedbed_cli PROPERTIES LINK_INTERFACE_MULTIPLICITY 3)
+seedbed_text_files(seedbed_cli seedbed completion_scripts ${CMAKE_CURRENT_SOURCE_DIR}/completions
+  completion.bash completion.fish completion.zsh)
 target_sources(seedbed_cli PRIVATE ${revision})
 add_dependencies(seedbed_cli seedbed_revision)
 # Headers only: who links the installed library does not need them.

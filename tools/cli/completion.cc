@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <cctype>
+#include <map>
 #include <memory>
 
 #include "sim/core/check.h"
@@ -19,32 +20,12 @@
 #include "tools/cli/init/init.h"
 
 namespace seedbed {
+
+// The files of tools/cli/completions, by name. In them, PROGRAM stands for the name of this program,
+// and FUNCTION for that name as an identifier.
+std::map<std::string, std::string> completion_scripts();
+
 namespace {
-
-constexpr std::string_view kBash = R"sh(# In ~/.bashrc: eval "$({0} completion bash)"
-_{1}() {{
-  local IFS=$'\n'
-  COMPREPLY=($("${{COMP_WORDS[0]}}" completion --words "${{COMP_WORDS[@]:1:COMP_CWORD}}" \
-    2>/dev/null))
-}}
-complete -o default -F _{1} {0}
-)sh";
-
-constexpr std::string_view kZsh = R"sh(# In ~/.zshrc: eval "$({0} completion zsh)"
-_{1}() {{
-  local -a found
-  found=("${{(@f)$("${{words[1]}}" completion --words "${{(@)words[2,CURRENT]}}" 2>/dev/null)}}")
-  if [[ -n "$found" ]]; then compadd -a found; else _files; fi
-}}
-compdef _{1} {0}
-)sh";
-
-constexpr std::string_view kFish = R"sh(# {0} completion fish > ~/.config/fish/completions/{0}.fish
-function __{1}
-  {0} completion --words (commandline -opc)[2..-1] (commandline -ct) 2>/dev/null
-end
-complete -c {0} -a '(__{1})'
-)sh";
 
 using Words = std::vector<std::string>;
 
@@ -139,14 +120,18 @@ Words candidates(const Words& words, const CLI::App& app, const Context& context
 
 int print_script(const std::string& shell, const Context& context) {
   const std::string& name = context.program.name;
-  const std::string_view script = shell == "bash"   ? kBash
-                                  : shell == "zsh"  ? kZsh
-                                  : shell == "fish" ? kFish
-                                                    : "";
+  std::map<std::string, std::string> scripts = completion_scripts();
+  std::string& script = scripts["completion." + shell];
   if (script.empty()) {
     throw ConfigError(unknown_name("shell", shell, {"bash", "zsh", "fish"}, "bash, zsh, fish"));
   }
-  fmt::print("{}", fmt::format(fmt::runtime(script), name, identifier(name)));
+  for (const auto& [mark, value] :
+       {std::pair<std::string_view, std::string>("FUNCTION", identifier(name)),
+        {"PROGRAM", name}}) {
+    for (size_t at = 0; (at = script.find(mark, at)) != std::string::npos; at += value.size())
+      script.replace(at, mark.size(), value);
+  }
+  fmt::print("{}", script);
   return kExitExpected;
 }
 

@@ -175,12 +175,17 @@ function(seedbed_library name)
 endfunction()
 
 # seedbed_text_files(TARGET NAMESPACE FUNCTION FOLDER files...): defines a function that returns the
-# texts of those files of FOLDER in a std::map, by their names.
+# texts of those files of FOLDER in a std::map, by their names. A file *.sh loses its comment lines
+# and its last newline, because a scenario may hold its text, whose hash reproducers keep.
 function(seedbed_text_files target namespace function folder)
   set(entries "")
   foreach(file IN LISTS ARGN)
     set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${folder}/${file})
     file(READ ${folder}/${file} text)
+    if(file MATCHES "\\.sh$")
+      string(REGEX REPLACE "\n *#[^\n]*" "" text "\n${text}")
+      string(STRIP "${text}" text)
+    endif()
     cmake_path(GET file FILENAME name)
     string(APPEND entries "{\"${name}\", R\"text(${text})text\"},\n")
   endforeach()

@@ -24,7 +24,7 @@ language_of() {
     *.rs) echo rust ;;
     *.js | *.jsx | *.mjs | *.cjs) echo javascript ;;
     *.ts | *.tsx | *.mts | *.cts) echo typescript ;;
-    *.sh | *.sbatch) echo shell ;;
+    *.sh | *.bash | *.sbatch) echo shell ;;
     integrations/*.yaml | integrations/*.yml | .github/*.yaml | .github/*.yml) echo yaml ;;
     *)
       if [[ ${1##*/} != ?*.* ]]; then read -r -n 100 first <"$1"; fi

@@ -11,16 +11,6 @@
 namespace seedbed {
 namespace {
 
-// The tests may run in an older JVM than Maven does. Only the compiler of Java 8 lacks --release.
-constexpr std::string_view kBuildOfAgent = R"sh(set -e
-cd "${0%/*}"
-tools=${JAVA_HOME:+$JAVA_HOME/bin/}
-sources='SeedbedRecorder.java SeedbedSuite.java'
-"${tools}javac" --release 8 $sources 2>/dev/null || "${tools}javac" $sources
-echo 'Premain-Class: SeedbedRecorder' >manifest
-"${tools}jar" cfm recorder.jar manifest *.class
-)sh";
-
 bool is_maven(const SuiteRequest& request) {
   return answer_to_version(request).find("Apache Maven ") != std::string::npos;
 }
@@ -28,13 +18,13 @@ bool is_maven(const SuiteRequest& request) {
 std::vector<TestBinary> build_maven_tests(const SuiteRequest& request) {
   const CallRecorder recorder(request.folder, /*copies_binaries=*/false);
   for (const auto& [name, text] : native_plugins()) recorder.add_file(name, text);
-  recorder.add_file("kept", request.folder.string());
-  const std::filesystem::path script = recorder.add_file("build_agent", kBuildOfAgent);
-  CallRecorder::run(joined_words({request.launcher, {"sh", script}}));
+  const std::filesystem::path folder =
+      std::filesystem::path(recorder.add_file("kept", request.folder.string())).parent_path();
+  CallRecorder::run(joined_words({request.launcher, {"sh", folder / "build_agent.sh"}}));
   const std::string others = variable_of(request, "JAVA_TOOL_OPTIONS");
   const std::string options =
       fmt::format("JAVA_TOOL_OPTIONS={0}{1}\"-javaagent:{2}/recorder.jar={2}\"", others,
-                  others.empty() ? "" : " ", script.parent_path().string());
+                  others.empty() ? "" : " ", folder.string());
   // No test runs in this build, so it has no coverage either.
   CallRecorder::run(joined_words(
       {with_variables(request.launcher, {options}),
