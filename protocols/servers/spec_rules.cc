@@ -20,6 +20,7 @@
 #include "sim/programs/checks/checks.h"
 #include "sim/programs/node/role_rules.h"
 #include "sim/programs/node/supervision.h"
+#include "sim/programs/plan/rules_of.h"
 #include "sim/run/plan/phases.h"
 #include "sim/run/roles/program_roles.h"
 #include "sim/run/suggest.h"
@@ -69,8 +70,9 @@ void require_distinct_roles(programs::TextRules& rules, const Setup& setup,
   }
 }
 
-std::optional<Objection> objection_to_data(const wire::DataDirectory& wanted, const Setup& setup) {
+std::optional<Objection> objection_to_data(const wire::Options& options, const Setup& setup) {
   constexpr uint32_t kMaxCapacityMib = 1 << 20;
+  const wire::DataDirectory& wanted = options.data();
   programs::TextRules rules(setup, setup.servers.front());
   if (wanted.has_capacity_mib() &&
       (wanted.capacity_mib() == 0 || wanted.capacity_mib() > kMaxCapacityMib))
@@ -80,8 +82,10 @@ std::optional<Objection> objection_to_data(const wire::DataDirectory& wanted, co
     rules.object("options.data.file_system",
                  fmt::format("'{}' is none of ext4, xfs and posix", wanted.file_system()));
   }
+  const bool needs_ready = wanted.durable_first_start() &&
+                           !programs::rules_of(options.supervision()).protects_each_first_start;
   for (const run::Role& role : setup.scenario->role()) {
-    if (!wanted.durable_first_start() || role.client() || !role.ready().empty()) continue;
+    if (!needs_ready || role.client() || !role.ready().empty()) continue;
     rules.object("options.data.durable_first_start",
                  fmt::format("give the role {} a `ready` command, whose success ends its first "
                              "start; `ready: \"sleep 1\"` waits for a second",
@@ -149,7 +153,7 @@ std::optional<Objection> objection_to(const Setup& setup) {
   if (auto objection = objection_to_services(setup)) return objection;
   if (auto objection = objection_to_faults(setup)) return objection;
   if (auto objection = objection_to_users(options, setup)) return objection;
-  if (auto objection = objection_to_data(options.data(), setup)) return objection;
+  if (auto objection = objection_to_data(options, setup)) return objection;
   return programs::objection_to_texts(setup, programs::BracesInCommand::kPlaceholders);
 }
 

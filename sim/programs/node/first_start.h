@@ -6,10 +6,11 @@
 
 namespace seedbed::programs {
 
-// Call it at each start of a server, after its boot and before its set-up.
+// Call it at each start of a server, after its boot and before its set-up. For a server without
+// a health check, it also arranges the end of the first start.
 void protect_first_start(Machine& server);
 
-// Call it when the role's `ready` command has succeeded.
+// Call it when the role's `ready` command has succeeded, or before the node runs a set-up command.
 void end_first_start(Machine& server);
 
 // Blocks while the role's `ready` command runs once. A success ends the first start.

@@ -34,10 +34,6 @@ Breakdown breakdown_of(const Job& job) {
           .output = job.output_summary()};
 }
 
-bool is_setting_up(const Machine& machine) {
-  return has_setup_phase(*machine.setup().scenario) && !machine.shared().phase->is_over();
-}
-
 void run_setup_command(Machine& machine, JobOptions options) {
   const std::shared_ptr<Job> job = machine.run(std::move(options), time_left_for_setup(machine));
   if (!job->status) fail_as_late(machine, breakdown_of(*job));
@@ -125,6 +121,7 @@ void finish_setup_phase(Machine& machine) {
     }
   }
   for (const std::string& command : shared.plan.setup) {
+    end_first_start(machine);  // the command can reach this node's server without the network
     run_setup_command(machine, {.line = machine.filled(command),
                                 .directory = setup.scenario->directory(),
                                 .purpose = guest::CommandPurpose::kOfScenario});
@@ -151,6 +148,10 @@ Duration latest_end_of_setup(const Machine& machine) {
 }
 
 }  // namespace
+
+bool is_setting_up(const Machine& machine) {
+  return has_setup_phase(*machine.setup().scenario) && !machine.shared().phase->is_over();
+}
 
 Duration time_left_for_setup(const Machine& machine) {
   if (!is_setting_up(machine)) return kForever;
@@ -194,7 +195,8 @@ void announce_when_ready(Machine& machine, const Job* program) {
   if (!is_setting_up(machine)) return;
   if (has_health_check(machine)) await_readiness(machine, program);
   await_listening(machine, program);
-  end_first_start(machine);
+  if (has_health_check(machine) || !machine.rules().protects_each_first_start)
+    end_first_start(machine);
   machine.shared().nodes[machine.env().self()].is_ready = true;
   if (has_health_check(machine))
     machine.shared().nodes[machine.env().self()].first_healthy = machine.env().scheduler().now();

@@ -9,6 +9,8 @@
 
 namespace seedbed::programs {
 
+// True if the scenario has a set-up phase that is not over yet.
+bool is_setting_up(const Machine& machine);
 // The time until the set-up phase must be over; kForever after that phase.
 Duration time_left_for_setup(const Machine& machine);
 // Ends the run because that time has passed. Sets the cause of `late`, and what was due.

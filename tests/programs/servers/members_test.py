@@ -311,9 +311,43 @@ class FirstStart(Case):
         self.run_once(PASS, self.DURABLE)
         self.assert_in_order("n2 (the first start is over", "power_loss ends", "n2 starts with id")
 
-    def test_a_server_without_a_ready_command_is_refused(self):
-        self.scenario('role { name: "db" command: "sleep 9" }'
-                      "options { data { durable_first_start: true } }")
+    def without_ready(self, other, more=""):
+        """The role db has no `ready`. It stores its identity, and later each datagram."""
+        self.write("db.py", """
+            import os, socket
+            os.chdir("/data")
+            print("starts with", [name for name in sorted(os.listdir()) if open(name).read()])
+            with open("id", "a") as file: file.write("me")
+            port = socket.socket(type=socket.SOCK_DGRAM)
+            port.bind(("", 9))
+            while True:
+                request = port.recv(99)
+                with open("request", "wb") as file: file.write(request)
+            """)
+        self.scenario('role { name: "db" command: "/usr/bin/python3 -S db.py" } '
+                      f'role {{ name: "other" ready: "sleep 2" command: "{other}" }} {more} '
+                      "disk { lose_unsynced_percent: 100 }" + HEALTH % "", dose("power_loss"),
+                      faults="after_setup: true begin_ms: 1500 end_ms: 2000")
+
+    def test_a_server_without_a_ready_command_is_protected_until_the_set_up_is_over(self):
+        self.without_ready("sleep 99")
+        self.run_once(PASS)
+        self.assert_in_order("power_loss ends", "n1 starts with []")
+        self.run_once(PASS, self.DURABLE)
+        self.assert_in_order("power_loss ends", "n1 starts with ['id']")
+
+    def test_its_protection_ends_before_the_first_request(self):
+        self.write("ask.sh", "sleep 1; echo keep > /dev/udp/n1/9; exec sleep $1")
+        for other, more in ("bash ask.sh 99", ""), ("sleep 99", 'setup: "bash ask.sh 1"'):
+            self.without_ready(other, more)
+            self.run_once(PASS, self.DURABLE)
+            self.assert_in_order("power_loss ends", "n1 starts with ['id']")
+            self.run_once(PASS, self.DURABLE, "disk.lose_unsynced_percent=0")
+            self.assert_in_order("power_loss ends", "n1 starts with ['id', 'request']")
+
+    def test_earlier_rules_refuse_a_server_without_a_ready_command(self):
+        self.scenario('role { name: "db" command: "sleep 9" } options { '
+                      "data { durable_first_start: true } supervision { rules: THIRD } }")
         self.refused("give the role db a `ready` command")
 
 
