@@ -148,6 +148,7 @@ int64_t Call::install(std::shared_ptr<Description> description, int flags) const
 }
 
 void Call::raise(int signal) const {
+  if (thread.id < 0) return;  // an IoWorker
   send_signal(kernel, process, signal_from(process, signal, SI_USER), &thread);
 }
 

@@ -197,7 +197,7 @@ bool may_be_woken(const Kernel& kernel) {
            !is_call_of(*thread, {"vfork", "clone"});
   };
   const auto& network = kernel.options.network;
-  return (network != nullptr && network->next_deadline()) ||
+  return (network != nullptr && network->next_deadline()) || !kernel.io_workers.empty() ||
          std::ranges::any_of(kernel.threads, waits_for_disk);
 }
 

@@ -11,6 +11,7 @@
 
 #include "sim/child/host_limits.h"
 #include "sim/core/guard.h"
+#include "sim/guest/calls/io_workers.h"
 #include "sim/guest/code/runtime_files.h"
 #include "sim/guest/command.h"
 #include "sim/guest/deadlock.h"
@@ -111,6 +112,13 @@ Guest::Guest(GuestOptions options, Port& port, WithoutProgram /*tag*/) {
 
 Guest::~Guest() {
   const ChildDoor door;
+  try {
+    for (const auto& process : kernel_->processes) {
+      if (is_ours()) store_pending_writes(*kernel_, *process);
+    }
+  } catch (const ChildFailure&) {
+    // The host has lost the copy of a mapped file, and the programs are ending anyway.
+  }
   kernel_.reset();
   release_supervisor();
 }

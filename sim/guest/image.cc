@@ -18,6 +18,7 @@
 #include "sim/child/variables.h"
 #include "sim/core/check.h"
 #include "sim/guest/calls/execve.h"
+#include "sim/guest/calls/io_workers.h"
 #include "sim/guest/environment.h"
 #include "sim/guest/processor/queries.h"
 #include "sim/guest/processor/virtual_processor.h"
@@ -247,6 +248,7 @@ int64_t load_image(Kernel& kernel, Thread& thread, const SystemCall& call, const
   for (const Thread* other : kernel.threads_of(thread.process)) {
     if (other != &thread) siblings.push_back(other->tracee.id());
   }
+  store_pending_writes(kernel, thread.process);
   const int64_t result = thread.tracee.execute_execve(call, thread.process.host_id, siblings);
   if (result < 0) return result;
   reset_after_exec(kernel, thread, image);

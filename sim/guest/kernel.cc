@@ -9,6 +9,7 @@
 #include "sim/core/guard.h"
 #include "sim/core/hash.h"
 #include "sim/guest/calls/futex.h"
+#include "sim/guest/calls/io_workers.h"
 #include "sim/guest/net/stack.h"
 #include "sim/guest/signals.h"
 #include "sim/guest/snapshot/restart_template.h"
@@ -200,6 +201,8 @@ void Kernel::end_process(Process& process, int status) {
     release_robust_futexes(*this, *thread);
     if (thread->id == process.id) process.name = thread->name;
   }
+  store_pending_writes(*this, process);
+  process.io_contexts.clear();
   kill_on_host(process, own_threads);
   for (Thread* thread : own_threads) finish_thread(*thread);
   process.status = status;

@@ -45,6 +45,7 @@ namespace seedbed::guest {
 class Breakpoints;
 class Instruments;
 class TestGate;
+struct IoWorker;
 
 // Below the size from which a JVM takes a collector with many threads.
 inline constexpr uint64_t kMachineMemoryBytes = uint64_t{1536} << 20;
@@ -138,8 +139,11 @@ struct MappedFile {
 struct IoContext {
   size_t capacity = 0;
   std::string events = {};  // an io_event for each request that is complete
-  // By thread: how many requests of its current io_submit(2) are complete.
+  // By thread: how many requests of its current io_submit(2) have been accepted.
   std::map<int, int64_t> submitted = {};
+  std::map<uint64_t, std::shared_ptr<IoWorker>> workers = {};  // of the pending requests, by number
+  uint64_t workers_made = 0;
+  bool is_destroyed = false;  // io_destroy(2) waits for its workers
 };
 
 // A description with O_ASYNC.
@@ -364,6 +368,8 @@ struct Kernel {
   uint64_t anonymous_files_made = 0;
   uint64_t renames = 0;
   std::vector<SignalDrivenIo> signal_driven;
+  std::vector<std::weak_ptr<IoWorker>> io_workers;  // whose time has come
+  int io_workers_made = 0;
   // The paths that programs know for the private files that they have mapped, by the host's path.
   std::map<std::string, std::string> mapped_names;
   const std::string& known_path(const std::string& host_path) const {

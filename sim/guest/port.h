@@ -39,6 +39,8 @@ class Port {
   // Among equal ones, the one that ran last is first, then the one that has been runnable longest.
   virtual size_t choose_thread(size_t runnable) = 0;
   virtual void report(Limitation limitation, std::string_view detail) = 0;
+  // How long a request of io_submit(2) stays in the device's queue before it takes effect.
+  virtual Duration choose_io_delay() { return {}; }
 
   // The plan must not change. Threads stall only while may_stall() is true.
   virtual StallPlan stall_plan() { return {}; }

@@ -15,6 +15,7 @@
 #include "sim/child/host_limits.h"
 #include "sim/core/check.h"
 #include "sim/guest/calls/descriptors.h"
+#include "sim/guest/calls/io_workers.h"
 #include "sim/guest/calls/table.h"
 #include "sim/guest/data/data_directory.h"
 #include "sim/guest/execution.h"
@@ -119,6 +120,7 @@ void visit_watched_threads(Kernel& kernel, const Function& visit) {
 
 // Ends the waits that can end.
 void wake_threads(Kernel& kernel) {
+  run_io_workers(kernel);
   send_io_signals(kernel);
   for (const ClockKind clock : kClocks) kernel.index.watch_due_sleepers(clock, kernel.now(clock));
   visit_watched_threads(kernel, [&](Thread& thread) {

@@ -1,11 +1,11 @@
-// io_setup(2) and its family. io_submit(2) carries out its requests in order before it returns, as
-// Linux does without O_DIRECT. A thread that had to wait for the disk repeats the call, which then
-// goes on with the next request.
+// io_setup(2) and its family. As in Linux, syncs and the transfers of files with O_DIRECT go on in
+// the background (io_workers.h). io_submit(2) carries out the other requests itself, in order. A
+// thread that had to wait for the disk repeats the call, which then goes on with the next request.
 #include <fmt/format.h>
 
 #include <algorithm>
 
-#include "sim/guest/calls/io.h"
+#include "sim/guest/calls/io_workers.h"
 #include "sim/guest/calls/table.h"
 
 namespace seedbed::guest {
@@ -59,7 +59,8 @@ void require_asynchronous_io(const Call& call) {
 IoContext& io_context_of(const Call& call) {
   require_asynchronous_io(call);
   const auto found = call.process.io_contexts.find(call[0]);
-  if (found == call.process.io_contexts.end()) throw CallError{EINVAL};
+  if (found == call.process.io_contexts.end() || found->second.is_destroyed)
+    throw CallError{EINVAL};
   return found->second;
 }
 
@@ -79,9 +80,15 @@ Outcome sys_io_setup(const Call& call) {
 }
 
 Outcome sys_io_destroy(const Call& call) {
-  io_context_of(call);
-  call.process.io_contexts.erase(call[0]);
-  return 0;
+  IoContext& context = io_context_of(call);
+  context.is_destroyed = true;
+  const auto attempt = [call, &context]() -> Outcome {
+    if (!context.workers.empty()) return std::nullopt;
+    call.process.io_contexts.erase(call[0]);
+    return 0;
+  };
+  if (const Outcome result = attempt()) return result;
+  return call.wait({.attempt = attempt, .on_signal = Wait::OnSignal::kGoOn});
 }
 
 Address next_io_request(const Call& call) {
@@ -92,7 +99,8 @@ Address next_io_request(const Call& call) {
 // Throws the errors that io_submit(2) returns itself. The others go into the request's event.
 void check_io_request(const Call& call, const IoRequest& request) {
   const IoContext& context = io_context_of(call);
-  if (context.events.size() / sizeof(IoEvent) >= context.capacity) throw CallError{EAGAIN};
+  if (context.events.size() / sizeof(IoEvent) + context.workers.size() >= context.capacity)
+    throw CallError{EAGAIN};
   const std::shared_ptr<OpenFile> file = open_file_of(call, request.descriptor);
   if (request.operation == IoRequest::kPoll) call.refuse("IOCB_CMD_POLL", EINVAL);
   if (file == nullptr) call.refuse("not a file", EINVAL);
@@ -110,21 +118,46 @@ void check_io_request(const Call& call, const IoRequest& request) {
     call.refuse(fmt::format("flags {:#x}", unknown), EOPNOTSUPP);
 }
 
+IoWork work_of(const Call& call, const IoRequest& request) {
+  using enum IoWork::Kind;
+  IoWork work{.file = open_file_of(call, request.descriptor),
+              .offset = static_cast<uint64_t>(request.offset),
+              .write_flags = static_cast<int>(request.transfer_flags)};
+  if (work.file == nullptr) throw CallError{EBADF};
+  if (request.syncs()) {
+    work.kind = request.operation == IoRequest::kSync ? kSync : kDataSync;
+    return work;
+  }
+  work.kind = request.reads() ? kRead : kWrite;
+  work.buffers = request.operation >= IoRequest::kReadMany
+                     ? read_buffers(call, request.buffer, request.size)
+                     : Buffers{{request.buffer, request.size}};
+  return work;
+}
+
 // A handler of its own, because the disk runs it again when the thread's turn has come.
 Outcome carry_out_io_request(const Call& call) {
-  const auto request = call.read<IoRequest>(next_io_request(call));
+  return work_of(call, call.read<IoRequest>(next_io_request(call))).carry_out(call);
+}
+
+// Linux decides in io_submit(2) where an append goes, and whether a write raises SIGXFSZ.
+bool completes_later(const Call& call, const IoRequest& request) {
+  if (!call.kernel.options.rules.defers_direct_io) return false;
+  if (request.syncs()) return true;
   const std::shared_ptr<OpenFile> file = open_file_of(call, request.descriptor);
-  if (file == nullptr) return -EBADF;
-  if (request.syncs())
-    return file->handle().sync(
-        call, request.operation == IoRequest::kSync ? SyncKind::kFile : SyncKind::kData);
-  const Buffers buffers = request.operation >= IoRequest::kReadMany
-                              ? read_buffers(call, request.buffer, request.size)
-                              : Buffers{{request.buffer, request.size}};
-  const Call transfer = call.with(request.descriptor);
-  return request.reads() ? read_descriptor(transfer, buffers, request.offset)
-                         : write_descriptor(transfer, buffers, request.offset,
-                                            static_cast<int>(request.transfer_flags));
+  if ((file->flags & O_DIRECT) == 0) return false;
+  return request.reads() ||
+         (!file->appends(static_cast<int>(request.transfer_flags)) &&
+          static_cast<rlim_t>(request.offset) < call.process.limits[RLIMIT_FSIZE].rlim_cur);
+}
+
+// `counter` is an eventfd(2), or null.
+void add_io_event(const Call& call, IoContext& context, const IoEvent& event,
+                  Description* counter) {
+  context.events.append(reinterpret_cast<const char*>(&event), sizeof(event));
+  const uint64_t one = 1;
+  if (counter != nullptr)
+    counter->write(call.thread, {reinterpret_cast<const char*>(&one), sizeof(one)});
 }
 
 // Returns nothing if the thread waits, kRestartCall if it must repeat the request, and otherwise 0.
@@ -135,15 +168,23 @@ Outcome submit_io_request(const Call& call) {
   const std::shared_ptr<Description> counter = (request.flags & IoRequest::kHasEventCounter) != 0
                                                    ? call.description(request.event_counter)
                                                    : nullptr;
+  if (completes_later(call, request)) {
+    IoContext& context = io_context_of(call);
+    const uint64_t number = ++context.workers_made;
+    std::shared_ptr<IoWorker> worker = start_io_worker(
+        call, work_of(call, request), [=, &context](const Call& own, int64_t result) {
+          add_io_event(own, context, {request.data, address, result}, counter.get());
+          context.workers.erase(number);
+        });
+    context.workers[number] = std::move(worker);
+    ++context.submitted[call.thread.id];
+    return 0;
+  }
   const auto complete = [=](Outcome result) -> Outcome {
     if (!result || result == kRestartCall) return result;
-    const IoEvent event{.data = request.data, .request = address, .result = *result};
     IoContext& context = io_context_of(call);
-    context.events.append(reinterpret_cast<const char*>(&event), sizeof(event));
+    add_io_event(call, context, {request.data, address, *result}, counter.get());
     ++context.submitted[call.thread.id];
-    const uint64_t one = 1;
-    if (counter != nullptr)
-      counter->write(call.thread, {reinterpret_cast<const char*>(&one), sizeof(one)});
     return 0;
   };
   Call part = call;

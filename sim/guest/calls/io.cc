@@ -124,6 +124,11 @@ Outcome read_descriptor(const Call& call, const Buffers& buffers, Start start) {
     const bool is_socket = call.description(call.integer(0))->type() == S_IFSOCK;
     return is_socket ? read_socket(call, buffers) : read_stream(call, buffers);
   }
+  return read_open_file(call, file, buffers, start);
+}
+
+Outcome read_open_file(const Call& call, const std::shared_ptr<OpenFile>& file,
+                       const Buffers& buffers, Start start) {
   if (!file->can_read()) return -EBADF;
   if (S_ISDIR(file->type())) return -EISDIR;
   const ByteRange range{start.value_or(file->position), total_size(buffers)};
@@ -143,6 +148,11 @@ Outcome write_descriptor(const Call& call, const Buffers& buffers, Start start, 
     const bool is_socket = call.description(call.integer(0))->type() == S_IFSOCK;
     return is_socket ? write_socket(call, buffers) : write_stream(call, buffers);
   }
+  return write_open_file(call, file, buffers, start, flags);
+}
+
+Outcome write_open_file(const Call& call, const std::shared_ptr<OpenFile>& file,
+                        const Buffers& buffers, Start start, int flags) {
   if (!file->can_write()) return -EBADF;
   require_alignment(*file, buffers, file->offset_of_write(start, flags));
   return write_to_file(call, file, gather(call, buffers), start, flags);

@@ -38,5 +38,10 @@ void scatter(const Call& call, const Buffers& buffers, std::string_view bytes, s
 Outcome read_descriptor(const Call& call, const Buffers& buffers, Start start = std::nullopt);
 Outcome write_descriptor(const Call& call, const Buffers& buffers, Start start = std::nullopt,
                          int flags = 0);
+// The same for a file, which needs no descriptor.
+Outcome read_open_file(const Call& call, const std::shared_ptr<OpenFile>& file,
+                       const Buffers& buffers, Start start);
+Outcome write_open_file(const Call& call, const std::shared_ptr<OpenFile>& file,
+                        const Buffers& buffers, Start start, int flags);
 
 }  // namespace seedbed::guest

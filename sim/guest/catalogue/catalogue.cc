@@ -244,7 +244,7 @@ constexpr CallDeclaration kCallDeclarations[] = {
     {207, "io_destroy", "x", kSupported},
     {208, "io_getevents", "xnnpt", kSupported},
     {209, "io_submit", "xnp", kPartial,
-     "reads, writes and syncs of files only; they are complete, in order, when it returns"},
+     "reads, writes and syncs of files only; syncs and direct transfers complete later"},
     {210, "io_cancel", "xpp", kSupported},
     {211, "get_thread_area", "p", kUnsupported},
     {212, "lookup_dcookie", "xpn", kUnsupported},

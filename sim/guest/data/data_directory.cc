@@ -273,6 +273,12 @@ void DataDirectory::close() {
   }
 }
 
+bool DataDirectory::store(const Inode& inode, uint64_t offset, std::string_view bytes) {
+  if (!storage_.store(inode.cached, offset, bytes)) return false;
+  if (shown_.at(inode.number).has_copy) HostCopy(inode.content).write(offset, bytes);
+  return true;
+}
+
 std::string DataDirectory::read(const Inode& inode, uint64_t offset, uint64_t max_bytes) const {
   const Content& content = inode.cached->content;
   if (offset >= content.size() || !shown_.at(inode.number).is_writable)

@@ -106,6 +106,8 @@ class DataDirectory {
   std::shared_ptr<Inode> file_copied_to(const std::string& host_path) const;
   // Returns false if the disk has no space for some of them.
   bool collect_stores(const Inode& inode);
+  // Writes to the page cache without a disk operation. Returns false if the disk has no space.
+  bool store(const Inode& inode, uint64_t offset, std::string_view bytes);
   // Reads the page cache, which includes stores that have not been collected.
   std::string read(const Inode& inode, uint64_t offset, uint64_t max_bytes) const;
 

@@ -45,6 +45,10 @@ class DiskHandle final : public FileHandle {
 
   Outcome write(const Call& call, FileWrite&& write, const FinishWrite& finish) override {
     const uint64_t count = write.bytes.size();
+    if (write.is_at_once)
+      return data_of(call).store(*inode_, write.offset, write.bytes)
+                 ? finish(std::ssize(write.bytes))
+                 : -ENOSPC;
     const auto written = std::make_shared<uint64_t>();
     std::vector<FileOperation> operations;
     operations.push_back({.kind = DataKind::kWrite,

@@ -41,6 +41,7 @@ struct FileWrite {
   std::string bytes;     // not empty
   bool appends = false;  // `offset` is the file's size
   SyncKind sync = SyncKind::kNone;
+  bool is_at_once = false;  // it never blocks, so it only reaches the page cache and is not synced
 };
 using FinishWrite = std::function<int64_t(int64_t written)>;
 

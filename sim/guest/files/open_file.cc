@@ -124,14 +124,15 @@ Outcome write_to_file(const Call& call, const std::shared_ptr<OpenFile>& file, s
     require_room_in_tmpfs(call, *file, offset + bytes.size());
   }
   call.log_output(*file, bytes, offset);
-  return file->handle().write(call,
-                              {offset, std::move(bytes), file->appends(write_flags),
-                               sync_of_write(file->flags, write_flags)},
-                              [=](int64_t written) {
-                                if (!start) file->position = offset + written;
-                                note_modification(call, *file->location());
-                                return finish(written);
-                              });
+  return file->handle().write(
+      call,
+      {offset, std::move(bytes), file->appends(write_flags),
+       sync_of_write(file->flags, write_flags), (write_flags & kWriteAtOnce) != 0},
+      [=](int64_t written) {
+        if (!start) file->position = offset + written;
+        note_modification(call, *file->location());
+        return finish(written);
+      });
 }
 
 void require_file_size(const Call& call, uint64_t size) {

@@ -94,6 +94,9 @@ class OpenFifo final : public NamedFile {
 // Null if `descriptor` is open, but of another kind.
 std::shared_ptr<OpenFile> open_file_of(const Call& call, int descriptor);
 
+// A write flag beside those of pwritev2(2): see FileWrite::is_at_once.
+inline constexpr int kWriteAtOnce = 1 << 30;
+
 // Writes to `file`, with its flags and limits.
 Outcome write_to_file(const Call& call, const std::shared_ptr<OpenFile>& file, std::string bytes,
                       Start start, int write_flags, const FinishWrite& finish = std::identity());

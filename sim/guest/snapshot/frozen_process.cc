@@ -50,7 +50,8 @@ bool can_freeze(const Kernel& kernel, const Process& process) {
     return region.begin == kVdsoAddress ||
            !(region.has("sh") || region.has("dc") || region.has("wf"));
   };
-  return process.signals.empty() &&
+  const auto is_idle = [](const auto& entry) { return entry.second.workers.empty(); };
+  return process.signals.empty() && std::ranges::all_of(process.io_contexts, is_idle) &&
          std::ranges::all_of(process.descriptors.entries(), can_reopen) &&
          std::ranges::all_of(kernel.threads_of(process), can_resume) &&
          std::ranges::all_of(detailed_memory_map_of(process.host_id), is_copied);

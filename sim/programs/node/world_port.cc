@@ -18,6 +18,7 @@ namespace seedbed::programs {
 namespace {
 
 constexpr Site kProgramEntropy("program.entropy", ChoiceClass::kAmbient);
+constexpr Site kIoDelay("program.io_delay", ChoiceClass::kAmbient);
 constexpr Site kThreadSwitch("thread.switch", ChoiceClass::kFault);
 constexpr Site kThreadStall(kStallEvent, ChoiceClass::kFault);  // its values are microseconds
 constexpr uint64_t kMaxListedStallUs = 3'600'000'000;
@@ -67,6 +68,16 @@ void WorldPort::report(guest::Limitation limitation, std::string_view detail) {
   if (guest::Strace* const strace = ProgramScope::inputs().strace; strace != nullptr && is_call)
     strace->mark_refusal(detail);
   limitations_.emplace_back(limitation, detail);
+}
+
+// From 16 us to 4 ms. Each doubling is equally likely, so a request often overtakes many others.
+Duration WorldPort::choose_io_delay() {
+  constexpr Duration kShortest = 16us;
+  constexpr int64_t kDoublings = 8;
+  constexpr int64_t kSteps = 256;  // within one doubling
+  const auto value = static_cast<int64_t>(env_.random(kIoDelay, kDoublings * kSteps));
+  const Duration least = kShortest * (int64_t{1} << (value / kSteps));
+  return least + least * (value % kSteps) / kSteps;
 }
 
 void WorldPort::emit_limitation(guest::Limitation limitation, const std::string& detail) {

@@ -53,6 +53,7 @@ class WorldPort final : public guest::Port {
   uint64_t priority(int thread, uint64_t yields, uint64_t steps) override;
   size_t choose_thread(size_t runnable) override;
   void report(guest::Limitation limitation, std::string_view detail) override;
+  Duration choose_io_delay() override;
   guest::StallPlan stall_plan() override { return stall_plan_; }
   bool may_stall() override { return odds_ && is_time_for_stalls_(); }
   std::vector<uint64_t> listed_stall_sites(std::string_view module) override;

@@ -269,6 +269,18 @@ class SharedVolumes(Case):
         self.assertIn("Every run passed", report)
         self.assertNotIn("died", report)
 
+    def test_two_services_use_asynchronous_io_on_one_disk(self):
+        subprocess.run(["cc", "-D_GNU_SOURCE", "-o", self.folder / "direct_io",
+                        HERE.parent / "data_directory/programs/direct_io.c"], check=True)
+        self.write("compose.yaml", """
+            services:
+              a: {command: ./direct_io all /both/a, volumes: ["both:/both"]}
+              b: {command: ./direct_io all /both/b, volumes: ["both:/both"]}
+            volumes: {both: }
+            """, NO_FAULTS)
+        self.run_project(PASS)
+        self.assertEqual(len(re.findall(r"n\d +[a-p]{16}\n", self.log)), 2, self.log)
+
     def test_a_paused_writer_holds_nobody_up(self):
         self.write_pair("while :; do echo >/out/a; sleep 0.2; done",
                         "while sleep 0.2; do echo >>/in/b; echo b writes; done",

@@ -2,7 +2,7 @@
 # installed exits with 77.
 seedbed_python_suites(DataDirectory data_directory_test.py
   QUICK Syncs.test_an_option
-  SLOW Syncs Calls Crashes Faults Images CrashPoints
+  SLOW Syncs DirectIo Calls Crashes Faults Images CrashPoints
   FULL Sqlite Redis Postgres)
 seedbed_python_suites(DataDirectory losses_test.py
   QUICK Tears Reports

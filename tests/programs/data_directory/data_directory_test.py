@@ -199,6 +199,62 @@ class Syncs(Store):
             self.assertEqual(ran.returncode, 0, ran.stdout + ran.stderr)
 
 
+class DirectIo(Store):
+    EARLIER_RULES = "options { supervision { rules: THIRD } }"
+    verdicts = Syncs.verdicts
+
+    def exec(self, *words):
+        return self.seedbed("exec", "--workers", "1", *words)
+
+    def test_a_program_that_awaits_its_write_and_its_sync_passes(self):
+        for method in "direct_sync", "direct_dsync":
+            with self.subTest(method):
+                self.assertEqual(self.verdicts(method, LOSE_ALL), {("pass", "")})
+
+    def test_an_early_answer_and_an_early_sync_fail_except_by_earlier_rules(self):
+        for method in "direct_early_answer", "direct_early_sync":
+            with self.subTest(method):
+                self.assertIn(("violation", "Linearizable"), self.verdicts(method, LOSE_ALL))
+                self.assertEqual(self.verdicts(method, LOSE_ALL + self.EARLIER_RULES),
+                                 {("pass", "")})
+
+    def test_a_kill_loses_no_pending_write(self):
+        self.store("direct_early_answer", "faults { end_ms: 3000 dose { fault: 'kill' slots: 4 "
+                   "at_disk_operation_percent: 100 max_disk_operation: 12 } }")
+        ran = self.seedbed("hunt", "s.textproto", "--seeds", "10", "--store", "none",
+                           "--workers", "1")
+        self.assertEqual(ran.returncode, 0, ran.stdout + ran.stderr)
+
+    def test_requests_behave_as_in_linux_and_complete_in_the_order_of_the_seed(self):
+        self.compile("direct_io")
+        self.assertIn(subprocess.run(["./direct_io", "all", "native"], cwd=self.folder,
+                                     capture_output=True, check=False).returncode, (0, SKIPPED))
+        for path in "file", "/data/file":
+            runs = [self.exec("--seed", seed, "./direct_io", "all", path) for seed in "1231"]
+            self.assertEqual([ran.returncode for ran in runs], [0] * 4, runs)
+            self.assertEqual(runs[0].stdout, runs[3].stdout)
+            self.assertEqual(len({ran.stdout for ran in runs}), 3)
+        ran = self.exec("--set", "options.supervision.rules=THIRD", "./direct_io", "all", "/data/a")
+        self.assertEqual(ran.stdout, "abcdefghijklmnop\n")
+
+    def test_a_snapshot_keeps_pending_requests(self):
+        self.compile("direct_io")
+        ran = self.exec("--seeds", "6", "--twice", "500", "./direct_io", "all", "/data/file")
+        self.assertEqual(ran.returncode, 0, ran.stdout + ran.stderr)
+        self.assertIn("run alike up to the command's first thread", ran.stderr)
+
+    def test_a_reused_buffer_fails_in_some_seeds_and_replays(self):
+        self.compile("direct_io")
+        command = ["./direct_io", "reuse", "/data/file"]
+        self.assertEqual({self.exec("--seed", str(seed), *command).returncode
+                          for seed in range(1, 13)}, {0, 1})
+        self.assertEqual(self.exec("--seeds", "12", "--record", "a.repro", *command).returncode, 1)
+        ran = self.seedbed("replay", "a.repro")
+        self.assertIn("reused too early", ran.stdout + ran.stderr)
+        ran = self.exec("--seeds", "12", "--set", "options.supervision.rules=THIRD", *command)
+        self.assertEqual(ran.returncode, 0, ran.stdout + ran.stderr)
+
+
 class Crashes(Case):
     NAMES = """
         if first:

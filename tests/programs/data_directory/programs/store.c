@@ -70,6 +70,36 @@ static void overwrite(long value) {
   close(file);
 }
 
+// Writes with O_DIRECT through io_submit(2), and syncs in the same way.
+static void overwrite_directly(long value) {
+  static _Alignas(512) long sector[64];
+  static aio_context_t context;
+  static long pending;
+  struct io_event events[2];
+  require(context != 0 || syscall(SYS_io_setup, 2, &context) == 0);
+  require(syscall(SYS_io_getevents, context, pending, 2L, events, NULL) == pending);
+  const int file = open("value", O_RDWR | O_CREAT | O_DIRECT, 0644);
+  sync_directory(".");
+  sector[0] = value;
+  const int answers_early = is("direct_early_answer");
+  struct iocb put = {.aio_rw_flags = answers_early || is("direct_dsync") ? RWF_DSYNC : 0,
+                     .aio_lio_opcode = IOCB_CMD_PWRITE,
+                     .aio_fildes = file,
+                     .aio_buf = (unsigned long)sector,
+                     .aio_nbytes = sizeof(sector)};
+  struct iocb flush = {.aio_lio_opcode = IOCB_CMD_FDSYNC, .aio_fildes = file};
+  struct iocb* requests[] = {&put, &flush};
+  const long count = is("direct_early_sync") ? 2 : 1;
+  require(syscall(SYS_io_submit, context, count, requests) == count);
+  pending = answers_early;
+  if (!answers_early) require(syscall(SYS_io_getevents, context, count, 2L, events, NULL) == count);
+  if (is("direct_sync")) {
+    require(syscall(SYS_io_submit, context, 1L, requests + 1) == 1);
+    require(syscall(SYS_io_getevents, context, 1L, 1L, events, NULL) == 1 && events[0].res == 0);
+  }
+  close(file);
+}
+
 int main(int count, char** arguments) {
   const char* const records_path = getenv("SEEDBED_RECORDS");
   if (count < 2 || records_path == NULL) return 2;
@@ -89,7 +119,11 @@ int main(int count, char** arguments) {
     clock_gettime(CLOCK_REALTIME, &now);
     value = now.tv_sec % 1000 * 1000000 + now.tv_nsec / 1000;
     dprintf(records, "{\"type\":\"invoke\",\"id\":%d,\"f\":\"write\",\"value\":%ld}\n", id, value);
-    (strstr(method, "replace") != NULL ? replace : overwrite)(value);
+    if (strncmp(method, "direct_", strlen("direct_")) == 0) {
+      overwrite_directly(value);
+    } else {
+      (strstr(method, "replace") != NULL ? replace : overwrite)(value);
+    }
     dprintf(records, "{\"type\":\"ok\",\"id\":%d}\n", id);
   }
   pause();
