@@ -122,6 +122,7 @@ void add_mount(RoleDraft& role, const Mount& mount, Warnings& warnings) {
     add_volume(role, mount);
   } else if (mount.type == "tmpfs") {
     Tree& fields = add_fields_of(role, mount, mount.type);
+    if (mount.options["exec"].boolean(false)) fields.set("exec", "true");
     if (const std::optional<uint64_t> size = bytes_in(mount.options["size"].text())) {
       fields.set("size", std::to_string(*size));
     } else if (!mount.options["size"].is_null()) {
@@ -145,6 +146,8 @@ Mount tmpfs_in(const Tree& item) {
               .place = item.place,
               .options = {Tree::Kind::kMapping, item.place}};
   for (const std::string& word : words) {
+    if (word == "exec" || word == "noexec")
+      mount.options.set("exec", word == "exec" ? "true" : "false");
     const Words option = split(word, '=');
     if (option.size() == 2)
       mount.options.set(option[0], (option[0] == "mode" ? "0" : "") + option[1]);
@@ -251,7 +254,8 @@ void mark_shared_volumes(std::vector<Service>& services) {
 void add_mounts(RoleDraft& role, Warnings& warnings) {
   std::vector<Mount> mounts = role.service.mounts;
   for (const Tree& item : role.service.keys["tmpfs"].as_list()) mounts.push_back(tmpfs_in(item));
-  if (const Tree& size = role.service.keys["shm_size"]; !size.is_null())
+  // For Docker, the size 0 means the usual one.
+  if (const Tree& size = role.service.keys["shm_size"]; !size.is_null() && size.text() != "0")
     mounts.insert(mounts.begin(), tmpfs_in({"/dev/shm:size=" + size.text(), size.place}));
   if (mounts.size() > kMaxMounts)
     role.service.keys.refuse(fmt::format("a service may have at most {} mounts", kMaxMounts));

@@ -135,6 +135,7 @@ class FileTree {
   const RootFiles* root_files() const { return own_root_.get(); }
   bool is_in_image() const;
   bool is_read_only(const std::string& path) const;
+  bool is_noexec(const std::string& path) const;
 
   // By the canonical path of each folder that lies on the disk, its path there. The two differ only
   // if several nodes use the disk. `disk` then has the names of its files, and is otherwise null.

@@ -4,6 +4,7 @@
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <sys/mman.h>
+#include <sys/statvfs.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
@@ -243,11 +244,27 @@ void note_executed(Kernel& kernel, const Location& file) {
   if (kernel.options.log != nullptr) kernel.options.log->note_input(name);
 }
 
+void require_executable_on_host(const Location& file) {
+  struct statvfs mount {};
+  const bool is_private = file.inode != nullptr;
+  if ((!is_private && file.packed == nullptr) || statvfs(file.host_path().c_str(), &mount) != 0 ||
+      (mount.f_flag & ST_NOEXEC) == 0)
+    return;
+  throw ChildFailure(
+      fmt::format("was cut short, because the host has mounted {} with noexec (set {} to a folder "
+                  "from which programs may run)",
+                  is_private ? "its temporary folder" : "Seedbed's cache",
+                  is_private ? "TMPDIR" : "XDG_CACHE_HOME"),
+      Cause::kHostExhausted);
+}
+
 int64_t load_image(Kernel& kernel, Thread& thread, const SystemCall& call, const Image& image) {
   std::vector<pid_t> siblings;
   for (const Thread* other : kernel.threads_of(thread.process)) {
     if (other != &thread) siblings.push_back(other->tracee.id());
   }
+  require_executable_on_host(image.first_file());
+  if (image.loader) require_executable_on_host(image.file);
   store_pending_writes(kernel, thread.process);
   const int64_t result = thread.tracee.execute_execve(call, thread.process.host_id, siblings);
   if (result < 0) return result;

@@ -31,6 +31,9 @@ struct Image {
 SystemCall call_that_maps_vdso();
 // Adds an executable to the inputs in the log, unless it is part of a container image.
 void note_executed(Kernel& kernel, const Location& file);
+// Seedbed keeps the files of images and bundles in its cache, and those of nodes in the temporary
+// folder. Throws a ChildFailure that blames the host if `file` lies there on a mount with `noexec`.
+void require_executable_on_host(const Location& file);
 
 // Makes `thread` execute `call`, an execve of `image` by a path that is no shorter than its name.
 // Returns a negative errno, or 0 if the thread is ready to run the first instruction of the image.

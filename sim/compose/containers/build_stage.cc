@@ -85,7 +85,7 @@ class StageReader {
     Words words = names_in(from.arguments, global_arguments_);  // BASE AS NAME
     words.resize(3);
     const auto base = earlier_.find(ascii_lower(words[0]));
-    stage_ = base == earlier_.end() ? BuildStage{.variables = global_arguments_} : base->second;
+    stage_ = base == earlier_.end() ? BuildStage() : base->second;
     name_ = ascii_lower(words[2]);
     has_own_command_ = false;
   }
@@ -147,6 +147,8 @@ class StageReader {
         continue;
       } else if (service_.build_arguments.contains(name)) {
         stage_.variables[name] = service_.build_arguments.at(name);
+      } else if (equals == word.size() && global_arguments_.contains(name)) {
+        stage_.variables[name] = global_arguments_.at(name);
       } else if (equals < word.size() || !stage_.variables.contains(name)) {
         stage_.variables[name] = word.substr(std::min(equals + 1, word.size()));
       }
@@ -215,8 +217,8 @@ class StageReader {
   }
 
   const Service& service_;
-  BuildStage context_;  // as if it were a stage
-  Variables global_arguments_;
+  BuildStage context_;          // as if it were a stage
+  Variables global_arguments_;  // from before the first FROM; a stage sees those that it declares
   std::map<std::string, BuildStage> earlier_;  // by name, and by number
   size_t stages_begun_ = 0;
   BuildStage stage_;

@@ -8,6 +8,7 @@
 
 #include "sim/guest/calls/table.h"
 #include "sim/guest/files/open_file.h"
+#include "sim/guest/image.h"
 #include "sim/guest/processor/queries.h"
 #include "sim/guest/trace/host_memory.h"
 #include "sim/guest/trace/placement.h"
@@ -32,6 +33,8 @@ Outcome sys_mmap(const Call& call) {
   const std::shared_ptr<OpenFile> file = open_file_of(call, call.integer(4));
   if (!call.description(call.integer(4))->can_read()) return -EACCES;
   if (file == nullptr || S_ISDIR(file->type())) return -ENODEV;
+  const bool executes = (call[2] & PROT_EXEC) != 0;
+  if (executes && call.files().is_noexec(file->location()->path)) return -EPERM;
   const ByteRange range{call[5], call[1]};
   if (!file->handle().is_cached(range)) return file->handle().load(call, range);
   const bool shares_writes = (call[3] & MAP_SHARED) != 0 && file->can_write();
@@ -53,8 +56,8 @@ Outcome sys_mmap(const Call& call) {
                               : call.thread.tracee.execute(real);
   call.process.was_refused_reservation |=
       judge_memory_call(call.process.host_id, call.raw, address);
-  if (address > 0 && (call[2] & PROT_EXEC) != 0 &&
-      call.kernel.options.rules.has_virtual_processor) {
+  if (address == -EPERM && executes) require_executable_on_host(*file->location());
+  if (address > 0 && executes && call.kernel.options.rules.has_virtual_processor) {
     const auto begin = static_cast<Address>(address);
     const bool may_change = (call[3] & MAP_SHARED) != 0 || may_write;
     trap_queries(call.thread.tracee, {begin, begin + call[1], call[5], path, may_change});

@@ -162,7 +162,8 @@ Outcome describe_file_system(const Call& call, const Location& file) {
   system.f_bfree = system.f_bavail = status.free_bytes / kPageBytes;
   system.f_files = system.f_ffree = 1 << 24;
   system.f_namelen = 255;
-  system.f_flags = kFlagsAreValid | (call.files().is_read_only(file.path) ? ST_RDONLY : 0);
+  system.f_flags = kFlagsAreValid | (call.files().is_read_only(file.path) ? ST_RDONLY : 0) |
+                   (call.files().is_noexec(file.path) ? ST_NOEXEC : 0);
   call.write(call[1], system);
   return 0;
 }

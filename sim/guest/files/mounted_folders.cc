@@ -36,6 +36,10 @@ bool FileTree::is_read_only(const std::string& path) const {
          std::ranges::none_of(own_root_->disk_folders, holds_it);
 }
 
+bool FileTree::is_noexec(const std::string& path) const {
+  return own_root_ != nullptr && own_root_->is_noexec(path);
+}
+
 void FileTree::empty_mount(const std::string& target) {
   std::erase_if(entries_, [&](const auto& entry) {
     return is_within(entry.first, target) && !is_on_disk(entry.first) &&

@@ -27,6 +27,7 @@ bool acts_as_owner(const Call& call, const Location& file) {
 
 bool may_access(const Call& call, const Credentials& who, const Location& file, int wanted) {
   constexpr mode_t kExecutable = S_IXUSR | S_IXGRP | S_IXOTH;
+  if ((wanted & X_OK) != 0 && S_ISREG(file.mode) && call.files().is_noexec(file.path)) return false;
   const FileOwner owner = owner_of(call, file);
   const bool is_owner = who.user.effective == owner.user;
   const bool has_host_mode = file.inode == nullptr

@@ -90,8 +90,9 @@ Location mount_table(const Call& call, std::string_view line) {
     std::string escaped;
     for (const char c : path)
       escaped += c == ' ' || c == '\\' ? fmt::format("\\{:03o}", int{c}) : std::string(1, c);
-    text += fmt::format(fmt::runtime(line), number, source, escaped, type, device,
-                        files.is_read_only(path) ? "ro" : "rw");
+    std::string access = files.is_read_only(path) ? "ro" : "rw";
+    if (files.is_noexec(path)) access += ",noexec";
+    text += fmt::format(fmt::runtime(line), number, source, escaped, type, device, access);
   };
   const auto add_disk = [&](int number, const std::string& path) {
     add(number, "/dev/data", path, disk_files().status(call).type == kTypeOfXfs ? "xfs" : "ext4",

@@ -28,4 +28,8 @@ class IgnoreRules {
   std::vector<Rule> rules_;
 };
 
+// IgnoreRules knows `**` only as a whole name. This spells out what Docker makes of it in other
+// places: `**.log` becomes `**/*.log`, for example. A pattern may become several.
+std::vector<std::string> plain_ignore_patterns(const std::vector<std::string>& patterns);
+
 }  // namespace seedbed::guest

@@ -144,6 +144,11 @@ const RootFiles::Mounts::value_type* RootFiles::mount_around(const std::string& 
   return innermost;
 }
 
+bool RootFiles::is_noexec(const std::string& path) const {
+  const auto* const mount = mount_around(path);
+  return mount != nullptr && mount->second.is_noexec && !is_needed(path, mount->first);
+}
+
 bool RootFiles::leads_to_mount(const std::string& path) const {
   return std::ranges::any_of(mounts_, [&](const auto& one) { return is_within(one.first, path); });
 }

@@ -64,6 +64,7 @@ struct Mount {
   bool is_read_only = false;
   PackedFile made_up = {.user = std::nullopt, .group = std::nullopt};  // a target that is new
   uint64_t capacity_bytes = 0;                                         // of a tmpfs; 0: no limit
+  bool is_noexec = false;                                              // of a tmpfs
 };
 
 class RootFiles {
@@ -101,6 +102,8 @@ class RootFiles {
   const Mounts& mounts() const { return mounts_; }
   // The innermost one; null if there is none.
   const Mounts::value_type* mount_around(const std::string& path) const;
+  // True below a mount with `noexec`, except for the host's folders that show through it.
+  bool is_noexec(const std::string& path) const;
   // True at a mount, and for the folders above one.
   bool leads_to_mount(const std::string& path) const;
 

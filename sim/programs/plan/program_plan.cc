@@ -48,7 +48,8 @@ FilesPlan files_of_service(const Service& service) {
                                     .is_read_only = mount.read_only(),
                                     .begins_empty = mount.no_copy(),
                                     .is_secret = mount.secret(),
-                                    .size = mount.size()};
+                                    .size = mount.size(),
+                                    .allows_programs = mount.exec()};
   }
   for (const auto& copy : build.copy()) {
     files.copies.push_back(

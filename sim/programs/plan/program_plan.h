@@ -54,6 +54,7 @@ struct MountPlan {
   bool begins_empty = false;
   bool is_secret = false;
   uint64_t size = 0;
+  bool allows_programs = false;
 };
 
 // The fields are those of the message Copy.

@@ -19,6 +19,7 @@ from compose_test import FOUND, INCONCLUSIVE, NO_FAULTS, PASS, SEEDBED, SKIPPED,
 
 HERE = pathlib.Path(__file__).resolve().parent
 PYTHON = "/usr/bin/python3 -S"
+THIRD_RULES = ("--set", "options.supervision.rules=THIRD")
 
 
 def one_fault(fault, role):
@@ -200,6 +201,86 @@ class Files(Case):
                    NO_FAULTS)
         self.run_project(PASS)
         self.assert_in_order("a fits", "No space left", "c fits")
+
+    def test_programs_run_from_a_tmpfs_only_with_the_option_exec(self):
+        self.write("main.py", """
+            import mmap, os, shutil, subprocess
+            def works(action):
+                try: action()
+                except PermissionError: return False
+                return True
+            for folder in "/plain", "/no", "/yes", "/last", "/long", "/dev/shm", "/plain/volume":
+                program = shutil.copy("/bin/true", folder)
+                with open(script := folder + "/script", "w") as file: file.write("#!/bin/sh")
+                os.chmod(script, 0o755)
+                mount = [line for line in open("/proc/mounts") if line.split()[1] == folder]
+                print(folder, {
+                    works(lambda: subprocess.run(program)), works(lambda: subprocess.run(script)),
+                    works(lambda: mmap.mmap(os.open(program, 0), 0, prot=mmap.PROT_EXEC)),
+                    os.access(program, os.X_OK), not os.statvfs(folder).f_flag & os.ST_NOEXEC,
+                    "noexec" not in mount[0]})
+            """)
+        self.write("compose.yaml", f"""
+            services:
+              a:
+                command: {PYTHON} main.py
+                tmpfs: [/plain, "/no:noexec", "/yes:size=9m,exec", "/last:exec,noexec"]
+                volumes: [{{type: tmpfs, target: /long}}, /plain/volume]
+            """, NO_FAULTS)
+        self.run_project(PASS)
+        self.assert_in_order("/plain {False}", "/no {False}", "/yes {True}", "/last {False}",
+                             "/long {False}", "/dev/shm {False}", "/plain/volume {True}")
+        self.run_project(PASS, *THIRD_RULES)
+        self.assertEqual(self.log.count("{True}"), 7)
+
+    def test_a_program_of_the_project_runs_although_a_tmpfs_lies_over_its_folder(self):
+        shutil.copy("/bin/echo", self.folder)
+        self.write("compose.yaml", f"services: {{a: {{command: ./echo it runs, "
+                   f"tmpfs: {self.folder.parent}}}}}\n", NO_FAULTS)
+        self.run_project(PASS)
+        self.assertIn("it runs", self.log)
+
+    def test_shared_memory_has_64_mib_unless_the_service_says_otherwise(self):
+        self.write("main.sh", "for mib in 64 65 81; do fallocate -l ${mib}M /dev/shm/a && "
+                   "echo $mib fit; rm /dev/shm/a; done\n")
+        for keys, words, largest in [("", (), "64"), ("shm_size: 0", (), "64"),
+                                     ("shm_size: 80m", (), "65"), ("ipc: host", (), "81"),
+                                     ("", THIRD_RULES, "81")]:
+            self.write("compose.yaml", f"services: {{a: {{command: sh main.sh, {keys}}}}}\n",
+                       NO_FAULTS)
+            self.run_project(PASS, *words)
+            self.assertEqual(re.findall(r"(\d+) fit", self.log)[-1], largest, keys)
+
+    def test_two_stars_match_within_a_name_as_in_docker(self):
+        names = ["!x", "a.log", "ab", "aq/r/b", "aqb", "d/a.log", "d/x.t", "d/.t", "y", "zx"]
+        for name in names:
+            self.write(f"app/{name}", "")
+        self.write("app/Dockerfile", "FROM debian\nWORKDIR /srv/shop\nCOPY . .\n")
+        self.write("compose.yaml", "services: {a: {build: app, command: "
+                   "[find, ., -type, f, -printf, '<%P>']}}\n", NO_FAULTS)
+        for patterns, words, ignored in [
+                ("**.log", (), ["a.log", "d/a.log"]), ("**.log", THIRD_RULES, ["a.log"]),
+                ("**.log\n! **/d/**", (), ["a.log"]), ("a**b", (), ["ab", "aq/r/b"]),
+                ("**.?\naq**", (), ["aq/r/b", "aqb", "d/.t"]), ("[!y]x", (), ["!x"])]:
+            self.write("app/.dockerignore", patterns)
+            self.run_project(PASS, *words)
+            self.assertEqual([name for name in names if f"<{name}>" not in self.log], ignored)
+
+    def test_a_stage_sees_only_the_global_arguments_that_it_declares(self):
+        self.write("Dockerfile", """
+            ARG BASE=debian HIDDEN=global DECLARED=global OWN=global GIVEN=global
+            FROM $BASE AS base
+            ARG DECLARED OWN=stage
+            FROM base
+            ENV A=${HIDDEN:-none} B=$DECLARED C=$OWN D=${GIVEN:-none}
+            ARG GIVEN
+            ENV E=$GIVEN
+            """)
+        self.write("compose.yaml", "services: {a: {build: {context: ., args: [GIVEN=given]}, "
+                   "command: printenv A B C D E}}\n", NO_FAULTS)
+        self.run_project(PASS)
+        self.assertEqual(re.findall(r"(?m)n1 +(\w+)$", self.log),
+                         ["none", "global", "stage", "none", "given"])
 
     def test_the_context_supplies_what_an_ignored_step_would_install(self):
         for name in "main.js", "local.ini", "node_modules/pad", "logs/a.log", "logs/keep.log":

@@ -15,6 +15,10 @@ import tarfile
 import tempfile
 import unittest
 
+sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1] / "images"))
+
+import builder
+
 SEEDBED = os.path.abspath(os.environ["SEEDBED"])
 PASS, FOUND, INCONCLUSIVE, SKIPPED = 0, 1, 2, 77
 PYTHON = "/usr/bin/python3 -S"
@@ -238,6 +242,25 @@ class FullFolder(Case):
     def test_a_node_without_the_supervisor_that_dies_is_excused(self):
         self.node("os.system('head -c 500000 /dev/zero >tmp/big') and sys.exit(1)")
         self.expect_shortage(self.run_seed(self.full, "echo", "--level", "unmodified"), "TMPDIR")
+
+
+class NoExecution(Case):
+    def test_a_cache_with_noexec_is_named_and_no_verdict(self):
+        (self.folder / "cache").mkdir()
+        host = self.in_namespace("mount -t tmpfs -o noexec none cache")
+        layer = builder.host_programs("sleep")
+        (self.folder / "image.tar").write_bytes(builder.archive(builder.saved([layer])))
+        self.write("image.textproto", SERVERS.replace("sh app.sh", "sleep 1000").replace(
+            "check_health: true", 'check_health: true service { role: "app" image: "image.tar" }'))
+        self.expect_next_hunt_to_run_again(host, "cache with noexec (set XDG_CACHE_HOME", "image")
+
+    def test_a_temporary_folder_with_noexec_is_named_and_no_verdict(self):
+        host = self.in_namespace("mount -t tmpfs -o noexec none tmp")
+        for use in "os.execl('/data/a', 'a')", "mmap.mmap(os.open('/data/a', 0), 0, prot=5)":
+            code = f"import mmap, os, shutil; shutil.copy('/bin/true', '/data/a'); {use}"
+            self.expect_shortage(self.python(host, code), "noexec (set TMPDIR")
+            self.python([], code)
+            self.assertEqual(self.code, PASS)
 
 
 class Kills(Case):

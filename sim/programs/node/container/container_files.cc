@@ -25,6 +25,17 @@ bool has_files_of_docker(const Machine& machine) {
   return machine.plan().container && machine.rules().has_files_of_docker;
 }
 
+bool has_tmpfs_of_docker(const Machine& machine) {
+  return machine.plan().container && machine.rules().has_tmpfs_of_docker;
+}
+
+// With the key `ipc`, a container may have the host's /dev/shm. Returns 0 for no limit.
+uint64_t usual_size_of_shared_memory(const Machine& machine) {
+  constexpr uint64_t kSizeInDocker = uint64_t{64} << 20;
+  const bool has_key_ipc = std::ranges::count(machine.plan().not_simulated, "ipc") > 0;
+  return has_tmpfs_of_docker(machine) && !has_key_ipc ? kSizeInDocker : 0;
+}
+
 // The role's own, and those that every container has.
 MountPlans mounts_of(const Machine& machine, const guest::GuestOptions& guest) {
   const RolePlan& role = machine.plan();
@@ -37,7 +48,8 @@ MountPlans mounts_of(const Machine& machine, const guest::GuestOptions& guest) {
                                                        .content = hosts,
                                                        .mode = 0644,
                                                        .is_read_only = role.files.is_read_only});
-  mounts.try_emplace("/dev/shm", MountPlan{.type = MountPlan::Type::kTmpfs});
+  mounts.try_emplace("/dev/shm", MountPlan{.type = MountPlan::Type::kTmpfs,
+                                           .size = usual_size_of_shared_memory(machine)});
   return mounts;
 }
 
@@ -91,8 +103,9 @@ class FileLayout {
       if (const std::optional<std::string> source = find_on_host(copy.source))
         copies.push_back({*source, copy.target, copy.mode, copy.has_build_results});
     }
-    root_->add_copies(std::move(copies),
-                      {on_host(files_.build_context), files_.ignored_in_context});
+    std::vector<std::string> ignored = files_.ignored_in_context;
+    if (machine_.rules().ignores_as_docker) ignored = guest::plain_ignore_patterns(ignored);
+    root_->add_copies(std::move(copies), {on_host(files_.build_context), ignored});
   }
 
   void add_mount(const std::string& target, const MountPlan& wanted) {
@@ -118,6 +131,7 @@ class FileLayout {
         mount.kind = Kind::kTmpfs;
         mount.made_up.mode = S_IFDIR | wanted.mode.value_or(01777);
         mount.capacity_bytes = wanted.size;
+        mount.is_noexec = has_tmpfs_of_docker(machine_) && !wanted.allows_programs;
         break;
       case MountPlan::Type::kText:
         mount.kind = Kind::kText;
