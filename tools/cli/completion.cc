@@ -21,8 +21,8 @@
 
 namespace seedbed {
 
-// The files of tools/cli/completions, by name. In them, PROGRAM stands for the name of this program,
-// and FUNCTION for that name as an identifier.
+// The files of tools/cli/completions, by name. In them, PROGRAM stands for the name of this
+// program, and FUNCTION for that name as an identifier.
 std::map<std::string, std::string> completion_scripts();
 
 namespace {

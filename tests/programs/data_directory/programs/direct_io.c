@@ -135,7 +135,8 @@ static void check_errors(void) {
 
 // Each of these ends of a context waits for its write.
 static void check_ends(void) {
-  expect(syscall(SYS_io_destroy, begin_write('d')) == 0 && first_byte_of_file() == 'd', "io_destroy");
+  expect(syscall(SYS_io_destroy, begin_write('d')) == 0, "io_destroy");
+  expect(first_byte_of_file() == 'd', "the write of a destroyed context");
   for (const char* end = "qkx"; *end != '\0'; ++end) {
     if (fork() == 0) {
       begin_write(*end);
