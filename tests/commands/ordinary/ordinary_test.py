@@ -65,7 +65,8 @@ class Statics(Case):
         self.assertIn("global left changed: habits::has_recovered", hunt["probes"])
 
     def test_a_global_that_changes_the_timing_is_named(self):
-        report = self.command(NONDETERMINISM, "run echo.textproto --mutant habits.counter")
+        # One seed in seven leaves the counter at a multiple of 7, which changes no timing.
+        report = self.command(NONDETERMINISM, "run echo.textproto --mutant habits.counter --seed 1")
         self.assertIn("the global `habits::requests_served`", report)
 
     def test_a_global_that_fails_a_later_run_is_named_and_is_no_violation(self):
