@@ -1,13 +1,8 @@
 #include "sim/compose/interpolation.h"
 
 #include <fmt/format.h>
-#include <fnmatch.h>
-
-#include <algorithm>
-#include <span>
 
 #include "sim/child/secrets/secrets.h"
-#include "sim/compose/command_words.h"
 #include "sim/core/check.h"
 
 namespace seedbed::compose_file {
@@ -18,8 +13,9 @@ class Interpolator {
   Interpolator(std::string_view text, const Place& place, VariableScope scope, Reading& reading)
       : rest_(text), place_(place), scope_(scope), reading_(reading) {}
 
-  bool hides_private_values = false;
-  Variables used_private_values;
+  // What stands for a private value in the text.
+  enum class PrivateForm { kValue, kReference, kReferencesToWords };
+  PrivateForm private_form = PrivateForm::kValue;
 
   // Reads to the end or, below depth 0, to the brace that closes a variable. Unless `is_used`, it
   // checks only the syntax.
@@ -91,10 +87,14 @@ class Interpolator {
   std::string value_of(const std::string& name) {
     if (const std::string* const value = scope_.find(name)) {
       reading_.budget.spend_bytes(value->size(), place_);
-      if (hides_private_values) return reading_.use(name, *value);
-      reading_.secrets.note_use(name);
-      if (reading_.private_values.note_use(name, *value)) used_private_values[name] = *value;
-      return *value;
+      if (private_form == PrivateForm::kValue) {
+        reading_.secrets.note_use(name);
+        reading_.private_values.note_use(name, *value);
+        return *value;
+      }
+      std::string text = reading_.use(name, *value);
+      if (text == *value || private_form == PrivateForm::kReference) return text;
+      return references_to_words(*referenced_secrets(text).begin(), *value);
     }
     if (reading_.unset_variables.insert(name).second) {
       reading_.warnings.push_back(
@@ -113,77 +113,32 @@ class Interpolator {
   Reading& reading_;
 };
 
-// The texts that reach programs as they are, by their paths in a document.
-constexpr const char* kTextsOfPrograms[] = {"/services/*/environment/*",
-                                            "/services/*/build/args/*",
-                                            "/services/*/healthcheck/test",
-                                            "/services/*/healthcheck/test/*",
-                                            "/services/*/command/[1-9]*",
-                                            "/services/*/entrypoint/[1-9]*",
-                                            "/services/*/x-seedbed/env/*",
-                                            "/x-seedbed/*/*/env/*",
-                                            "/x-seedbed/tests/env/*",
-                                            "/configs/*/content",
-                                            "/secrets/*/content"};
-// Seedbed splits these into words, and looks for the first.
-constexpr const char* kLinesOfPrograms[] = {
-    "/services/*/command",         "/services/*/command/0",
-    "/services/*/entrypoint",      "/services/*/x-seedbed/command",
-    "/services/*/x-seedbed/ready", "/services/*/x-seedbed/setup/*",
-    "/x-seedbed/clients/*",        "/x-seedbed/checkers/*",
-    "/x-seedbed/*/*/command",      "/x-seedbed/tests",
-    "/x-seedbed/tests/command",    "/x-seedbed/setup/*"};
-
-bool is_among_paths(const std::string& path, std::span<const char* const> patterns) {
-  return std::ranges::any_of(patterns, [&](const char* pattern) {
-    return fnmatch(pattern, path.c_str(), FNM_PATHNAME) == 0;
-  });
-}
-
-// True if the line with references starts the same program with the same words as `plain`.
-bool keeps_its_words(const std::string& line, const Tree& plain) try {
-  Warnings ignored;
-  Words words = words_in(Tree(line, plain.place), ignored);
-  for (std::string& word : words) {
-    if (&word != words.data() || word.starts_with('-')) word = revealed(word);
-  }
-  return words == words_in(plain, ignored);
-} catch (const ConfigError&) {
-  return false;
-}
-
-void interpolate_scalar(Tree& scalar, const std::string& path, VariableScope scope,
-                        Reading& reading) {
+// Seedbed may need any text, so it gets the real value, and the gate conceals that again. Only the
+// value of a program's variable is never read, and keeps its reference until the program starts.
+void interpolate_scalar(Tree& scalar, bool is_variable, VariableScope scope, Reading& reading) {
+  using enum Interpolator::PrivateForm;
   const std::string written = scalar.text();
-  Interpolator plain(written, scalar.place, scope, reading);
-  scalar.set_text(plain.read_text(0, /*is_used=*/true));
+  const bool names_variable = scalar.key.empty() && written.find('$') < written.find('=');
+  const bool is_read = !is_variable || names_variable;
+  Interpolator interpolator(written, scalar.place, scope, reading);
+  interpolator.private_form = is_read ? kReferencesToWords : kReference;
+  const std::string text = interpolator.read_text(0, /*is_used=*/true);
+  scalar.set_text(is_read ? resolved(text) : text);
   scalar.is_plain = false;
-  if (plain.used_private_values.empty()) return;
-  const bool names_variable = scalar.key.empty() &&
-                              path.find("/environment/") != std::string::npos &&
-                              written.find('$') < written.find('=');
-  const bool is_text = is_among_paths(path, kTextsOfPrograms) && !names_variable;
-  if (is_text || is_among_paths(path, kLinesOfPrograms)) {
-    Interpolator hiding(written, scalar.place, scope, reading);
-    hiding.hides_private_values = true;
-    std::string text = hiding.read_text(0, /*is_used=*/true);
-    if (is_text || keeps_its_words(text, scalar)) return scalar.set_text(std::move(text));
-  }
-  // Other extensions only hold fragments, which aliases repeat elsewhere.
-  if (!path.starts_with("/x-") || path.starts_with("/x-seedbed/"))
-    reading.private_values.exposed.merge(plain.used_private_values);
 }
 
-void interpolate_below(Tree& tree, const std::string& path, VariableScope scope, Reading& reading) {
+// `is_variable` is about `tree` itself, which lies at `depth` in its document.
+void interpolate_below(Tree& tree, int depth, bool is_variable, VariableScope scope,
+                       Reading& reading) {
   if (tree.is_scalar() && tree.text().find('$') != std::string::npos)
-    interpolate_scalar(tree, path, scope, reading);
-  constexpr size_t kMaxKeyBytes = 32;  // no pattern has a longer one
-  for (size_t i = 0; i < tree.children().size(); ++i) {
-    Tree& child = tree.children()[i];
-    interpolate_below(
-        child,
-        path + "/" + (tree.is_list() ? std::to_string(i) : child.key.substr(0, kMaxKeyBytes)),
-        scope, reading);
+    interpolate_scalar(tree, is_variable, scope, reading);
+  // Higher up, these keys are the names of services.
+  const bool has_variables = depth > 2 && (tree.key == "environment" || tree.key == "env");
+  for (Tree& child : tree.children()) {
+    // Other extensions only hold fragments, which aliases repeat elsewhere.
+    const bool is_fragment = depth == 0 && child.key.starts_with("x-") && child.key != "x-seedbed";
+    interpolate_below(child, depth + 1, is_variable || has_variables || is_fragment, scope,
+                      reading);
   }
 }
 
@@ -215,7 +170,7 @@ std::string interpolate(std::string_view text, const Place& place, VariableScope
 }
 
 void interpolate(Tree& tree, VariableScope scope, Reading& reading) {
-  interpolate_below(tree, "", scope, reading);
+  interpolate_below(tree, 0, /*is_variable=*/false, scope, reading);
 }
 
 }  // namespace seedbed::compose_file

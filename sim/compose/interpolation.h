@@ -42,8 +42,8 @@ struct VariableScope {
 // A variable that is not set is empty, with a warning. Both throw ConfigError.
 std::string interpolate(std::string_view text, const Place& place, VariableScope scope,
                         Reading& reading);
-// Interpolates the values of `tree`, which is a whole document, but not its keys. Private values
-// become references wherever only a program needs them.
+// Interpolates the values of `tree`, which is a whole document, but not its keys. The gate
+// (sim/child/secrets/gate.h) learns of the private values that the document uses.
 void interpolate(Tree& tree, VariableScope scope, Reading& reading);
 
 }  // namespace seedbed::compose_file

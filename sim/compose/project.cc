@@ -270,7 +270,6 @@ Project read_once(const std::vector<std::filesystem::path>& files, Variables env
   project.keys = std::move(merged.tree);
   project.made_up_secrets = reading.secrets.made_up();
   project.hidden_values = reading.private_values.hidden;
-  project.exposed_values = reading.private_values.exposed;
   project.lacks_env_file = reading.lacks_env_file;
   project.warnings = std::move(reading.warnings);
   return project;

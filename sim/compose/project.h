@@ -65,7 +65,6 @@ struct Project {
   Variables made_up_secrets;    // see read_project_for_run()
   bool lacks_env_file = false;  // likewise
   Variables hidden_values;      // see PrivateValues
-  Variables exposed_values;
 };
 
 // True if the name ends in .yaml or .yml.

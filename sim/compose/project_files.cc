@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/child/secrets/secrets.h"
 #include "sim/compose/env_file.h"
 #include "sim/compose/long_syntax.h"
 #include "sim/compose/merge.h"
@@ -112,6 +113,7 @@ class ProjectReader {
   std::vector<Tree> read_documents(const fs::path& file, const Place& named_at) {
     const std::string text = read_text_file(file, named_at, reading_.budget);
     reading_.secrets.note_compose_text(text);
+    add_public_text(text);
     return read_yaml(text, shown_path(file), reading_.budget);
   }
 

@@ -1,6 +1,7 @@
 // What reproducers and traces ask of the host about users' programs. A browser runs none. The
 // functions that every run reaches answer as they do for a built-in system, and no run reaches the
 // others.
+#include "sim/child/secrets/gate.h"
 #include "sim/child/secrets/secrets.h"
 #include "sim/core/check.h"
 #include "sim/explore/reproducer/replay/byte_comparison.h"
@@ -14,6 +15,12 @@ namespace {
 
 }  // namespace
 
+bool knows_secrets() { return false; }
+void add_public_text(std::string_view) {}
+std::set<std::string> missing_secrets(std::string_view) { return {}; }
+std::string concealed_fields(std::string_view text) { return std::string(text); }
+std::string resolved_fields(std::string_view text) { return std::string(text); }
+std::string masked_fields(std::string_view text) { return std::string(text); }
 std::string masked(std::string text) { return text; }
 ProgramOutput output_of_run(const Scenario&, const RunResult&) { return nullptr; }
 

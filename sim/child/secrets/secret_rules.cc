@@ -133,6 +133,16 @@ void add_secret_assignments(std::string_view value, std::vector<std::string>& pa
   }
 }
 
+// The last word of a header such as "Authorization: Bearer ..." or "X-Api-Key: ...".
+void add_secret_of_header(std::string_view value, std::vector<std::string>& parts) {
+  const std::vector<std::string> words = split_words(value, " ");
+  if (words.size() < 2 || words.size() > 3 || !words.front().ends_with(':')) return;
+  const std::string name = ascii_upper(words.front().substr(0, words.front().size() - 1));
+  const bool has_credentials =
+      name.ends_with("AUTHORIZATION") || (words.size() == 2 && is_name_of_secret(name));
+  if (has_credentials && !is_setting(words.back())) parts.push_back(words.back());
+}
+
 }  // namespace
 
 std::vector<std::string> secret_parts(std::string_view name, std::string_view value) {
@@ -144,6 +154,7 @@ std::vector<std::string> secret_parts(std::string_view name, std::string_view va
   std::vector<std::string> parts;
   add_passwords_of_urls(value, parts);
   add_secret_assignments(value, parts);
+  if (parts.empty()) add_secret_of_header(value, parts);
   return parts;
 }
 

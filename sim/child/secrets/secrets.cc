@@ -1,11 +1,16 @@
 #include "sim/child/secrets/secrets.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <bitset>
+#include <cctype>
+#include <charconv>
 #include <cstdlib>
 #include <deque>
 #include <map>
 #include <optional>
+#include <vector>
 
 #include "sim/child/secrets/secret_rules.h"
 #include "sim/core/strings.h"
@@ -14,6 +19,7 @@ namespace seedbed {
 namespace {
 
 constexpr std::string_view kReferenceStart = "@secret:";
+constexpr std::string_view kWordSeparators = " \t\r\n\"'\\{}";
 constexpr size_t kKeyBytes = 6;  // no distinctive secret is shorter
 // Reports cut and wrap long lines, so a piece of this length is masked too.
 constexpr size_t kPieceBytes = 16;
@@ -22,6 +28,7 @@ constexpr size_t kPieceBytes = 16;
 struct SecretForm {
   std::string name;
   std::string text;
+  std::string made_up;  // as long as `text`
 };
 
 struct KnownSecrets {
@@ -29,7 +36,10 @@ struct KnownSecrets {
   std::deque<SecretForm> forms;
   // The places in the forms at which a piece can begin, by their first bytes.
   std::multimap<std::string_view, std::pair<const SecretForm*, size_t>> pieces;
-  std::bitset<1 << 16> first_bytes;  // of those keys
+  std::bitset<1 << 16> first_bytes;            // of those keys
+  std::map<std::string, std::string> made_up;  // by secret
+  // The words that hold a value which is not distinctive, and their stored forms.
+  std::map<std::string, std::string> plain_words;
   std::set<std::string, std::less<>> public_texts;
   std::set<std::string> files;
 };
@@ -64,8 +74,8 @@ std::string with_escapes(std::string_view text, const std::map<char, std::string
   return escaped;
 }
 
-std::set<std::string> forms_of(const std::string& secret) {
-  std::set<std::string> forms{
+std::vector<std::string> forms_of(const std::string& secret) {
+  std::vector<std::string> forms{
       secret,
       percent_encoded(secret),
       percent_decoded(secret),
@@ -74,12 +84,13 @@ std::set<std::string> forms_of(const std::string& secret) {
       with_escapes(secret, {{'"', "&quot;"}, {'&', "&amp;"}, {'<', "&lt;"}, {'>', "&gt;"}})};
   for (size_t offset = 0; offset < 3; ++offset) {
     const std::string encoded = base64_within(secret, offset);
-    forms.insert({encoded, with_escapes(encoded, {{'+', "-"}, {'/', "_"}})});
+    forms.insert(forms.end(), {encoded, with_escapes(encoded, {{'+', "-"}, {'/', "_"}})});
   }
   return forms;
 }
 
-// Calls `found(offset, length, name)` for each piece of a secret in `text` that is not public.
+// Calls `found(offset, made_up, name)` for each piece of a secret in `text` that is not public.
+// `made_up` is as long as the piece.
 template <class Function>
 void find_secrets(std::string_view text, const Function& found) {
   const KnownSecrets& known = known_secrets();
@@ -87,6 +98,7 @@ void find_secrets(std::string_view text, const Function& found) {
     const std::string_view rest = text.substr(at);
     size_t longest = 0;
     const SecretForm* source = nullptr;
+    size_t source_offset = 0;
     if (known.first_bytes[pair_at(rest)]) {
       const auto [first, last] = known.pieces.equal_range(rest.substr(0, kKeyBytes));
       for (auto piece = first; piece != last; ++piece) {
@@ -97,10 +109,11 @@ void find_secrets(std::string_view text, const Function& found) {
         if (length <= longest || length < std::min(form->text.size(), kPieceBytes)) continue;
         longest = length;
         source = form;
+        source_offset = offset;
       }
     }
-    if (source != nullptr && !known.public_texts.contains(rest.substr(0, longest)))
-      found(at, longest, source->name);
+    if (source != nullptr && !is_in_public_text(rest.substr(0, longest)))
+      found(at, std::string_view(source->made_up).substr(source_offset, longest), source->name);
     at += std::max<size_t>(longest, 1);
   }
 }
@@ -112,29 +125,158 @@ std::optional<std::string> value_of_secret(const std::string& name) {
   return value == nullptr ? std::nullopt : std::optional<std::string>(value);
 }
 
-// The name in the reference that begins at `at`; empty if it is none.
-std::string name_in_reference(std::string_view text, size_t at) {
-  const size_t begin = at + kReferenceStart.size();
-  const size_t end = text.find_first_of("@ \n\"", begin);
-  const bool is_closed = end != std::string_view::npos && text[end] == '@';
-  return is_closed ? std::string(text.substr(begin, end - begin)) : "";
+struct SecretReference {
+  std::string name;
+  size_t word = 0;  // from 1; 0 stands for the whole value
+  size_t words = 0;
+  size_t length = 0;  // of the reference itself
+};
+
+// The reference with which `text` begins.
+std::optional<SecretReference> reference_at(std::string_view text) {
+  if (!text.starts_with(kReferenceStart)) return std::nullopt;
+  const size_t end = text.find_first_of("@ \n\"", kReferenceStart.size());
+  if (end == std::string_view::npos || text[end] != '@' || end == kReferenceStart.size())
+    return std::nullopt;
+  const std::string_view inner = text.substr(kReferenceStart.size(), end - kReferenceStart.size());
+  SecretReference reference{.name = std::string(inner), .length = end + 1};
+  const size_t colon = inner.rfind(':');
+  const size_t slash = inner.rfind('/');
+  if (colon < slash && slash != std::string_view::npos) {
+    reference.name.resize(colon);
+    std::from_chars(inner.data() + colon + 1, inner.data() + slash, reference.word);
+    std::from_chars(inner.data() + slash + 1, inner.data() + inner.size(), reference.words);
+  }
+  return reference;
 }
 
-}  // namespace
+// What `reference` stands for if its variable has `value`. Nothing if that has other words.
+std::optional<std::string> part_of_value(const SecretReference& reference,
+                                         const std::optional<std::string>& value) {
+  if (!value || reference.word == 0) return value;
+  const std::vector<std::string> words = split_words(*value, kWordSeparators);
+  if (words.size() != reference.words || reference.word > words.size()) return std::nullopt;
+  return words[reference.word - 1];
+}
 
-void mask_secret(const std::string& name, const std::string& secret) {
+// Replaces each reference for which `value_of(reference)` returns a text.
+template <class Function>
+std::string with_references_replaced(std::string_view text, const Function& value_of) {
+  std::string result;
+  for (size_t at = 0; (at = text.find(kReferenceStart)) != std::string_view::npos;) {
+    const std::optional<SecretReference> reference = reference_at(text.substr(at));
+    const std::optional<std::string> value = reference ? value_of(*reference) : std::nullopt;
+    const size_t end = at + (reference ? reference->length : 1);
+    result.append(text.substr(0, value ? at : end)).append(value.value_or(""));
+    text.remove_prefix(end);
+  }
+  return result.append(text);
+}
+
+// Replaces each word of `text` by `change(word)`, and keeps the separators.
+template <class Function>
+std::string with_words_changed(std::string_view text, const Function& change) {
+  std::string result;
+  for (size_t begin = 0;
+       (begin = text.find_first_not_of(kWordSeparators)) != std::string_view::npos;) {
+    const size_t end = std::min(text.find_first_of(kWordSeparators, begin), text.size());
+    result.append(text.substr(0, begin)).append(change(text.substr(begin, end - begin)));
+    text.remove_prefix(end);
+  }
+  return result.append(text);
+}
+
+// Words that concealed() looks for, with any separators between them, and their stored forms.
+struct PrivateWords {
+  // Returns the length of these words at `at` in `text`, and appends their stored form to `result`.
+  // Returns 0 if they are not there.
+  size_t replace_at(std::string_view text, size_t at, std::string& result) const {
+    const auto continues = [&](size_t i) {
+      return i < text.size() && (std::isalnum(static_cast<unsigned char>(text[i])) != 0 ||
+                                 std::string_view("/._-").find(text[i]) != std::string_view::npos);
+    };
+    std::string replacement;
+    size_t end = at;
+    for (size_t i = 0; i < real.size(); ++i) {
+      const size_t begin =
+          i == 0 ? at : std::min(text.find_first_not_of(kWordSeparators, end), text.size());
+      if (!text.substr(begin).starts_with(real[i])) return 0;
+      replacement.append(text.substr(end, begin - end)).append(stored[i]);
+      end = begin + real[i].size();
+    }
+    if (is_plain && (continues(at - 1) || continues(end))) return 0;
+    result += replacement;
+    return end - at;
+  }
+
+  std::vector<std::string> real;
+  std::vector<std::string> stored;
+  bool is_plain = false;  // it counts only where no other text continues it
+};
+
+// The longest come first, because a URL may hold the password of another variable.
+std::multimap<size_t, PrivateWords, std::greater<>> all_private_words() {
+  std::multimap<size_t, PrivateWords, std::greater<>> all;
+  for (const auto& [name, value] : known_secrets().values) {
+    if (!is_distinctive(value) || is_in_public_text(value)) continue;
+    PrivateWords words{.real = split_words(value, kWordSeparators),
+                       .stored = split_words(references_to_words(name, value), kWordSeparators)};
+    if (!words.real.empty() && words.real.size() == words.stored.size())
+      all.emplace(value.size(), std::move(words));
+  }
+  for (const auto& [real, stored] : known_secrets().plain_words)
+    all.emplace(real.size(), PrivateWords{.real = {real}, .stored = {stored}, .is_plain = true});
+  return all;
+}
+
+// Different secrets get different values, even if they have one name and one shape.
+void add_made_up_value(const std::string& name, const std::string& secret) {
+  constexpr int kMaxAttempts = 100;  // a secret may have few letters and digits
+  std::map<std::string, std::string>& all = known_secrets().made_up;
+  std::string value = made_up_like(secret, name);
+  const auto is_taken = [&](const auto& other) { return other.second == value; };
+  for (int i = 0; i < kMaxAttempts && std::ranges::any_of(all, is_taken); ++i)
+    value = made_up_like(secret, value);
+  all[secret] = value;
+}
+
+void add_forms(const std::string& name, const std::string& secret) {
   KnownSecrets& known = known_secrets();
-  if (!is_distinctive(secret) || std::ranges::count(known.forms, secret, &SecretForm::text) > 0)
-    return;
-  for (const std::string& text : forms_of(secret)) {
-    if (text.size() < kKeyBytes) continue;
-    const SecretForm& form = known.forms.emplace_back(SecretForm{name, text});
+  const std::vector<std::string> forms = forms_of(secret);
+  const std::vector<std::string> made_up = forms_of(known.made_up.at(secret));
+  for (size_t i = 0; i < forms.size(); ++i) {
+    const std::string& text = forms[i];
+    if (text.size() < kKeyBytes || std::ranges::count(known.forms, text, &SecretForm::text) > 0)
+      continue;
+    const SecretForm& form = known.forms.emplace_back(SecretForm{
+        name, text, made_up[i].size() == text.size() ? made_up[i] : made_up_like(text, name)});
     for (size_t at = 0; at + std::min(text.size(), kPieceBytes) <= text.size(); ++at) {
       const std::string_view key = std::string_view(form.text).substr(at, kKeyBytes);
       known.pieces.emplace(key, std::pair(&form, at));
       known.first_bytes.set(pair_at(key));
     }
   }
+}
+
+// A program may get the words of a value one by one. Those without a digit are mostly the names of
+// options, and stay readable.
+void mask_word_of_value(const SecretReference& reference, const std::string& value) {
+  constexpr size_t kLeastBytes = 8;
+  std::map<std::string, std::string>& made_up = known_secrets().made_up;
+  const std::string word = part_of_value(reference, value).value_or("");
+  if (word.size() < kLeastBytes || !is_distinctive(word) || !made_up.contains(value) ||
+      word.find_first_of("0123456789") == std::string::npos)
+    return;
+  if (made_up.try_emplace(word, made_up.at(value).substr(value.find(word), word.size())).second)
+    add_forms(reference.name, word);
+}
+
+}  // namespace
+
+void mask_secret(const std::string& name, const std::string& secret) {
+  if (!is_distinctive(secret) || known_secrets().made_up.contains(secret)) return;
+  add_made_up_value(name, secret);
+  add_forms(name, secret);
 }
 
 void remember_secret_file(const std::string& path, std::string_view content) {
@@ -162,28 +304,49 @@ void remember_secret(const std::string& name, const std::string& value) {
   mask_secret(name, value);
 }
 
-void treat_as_public(std::string_view text) {
-  find_secrets(text, [&](size_t at, size_t length, const std::string& /*name*/) {
-    known_secrets().public_texts.emplace(text.substr(at, length));
+std::string remember_among(Variables& named, const std::string& name, const std::string& value) {
+  std::string unique = name;
+  for (int number = 2; named.try_emplace(unique, value).first->second != value; ++number)
+    unique = fmt::format("{}__{}", name, number);
+  remember_secret(unique, value);
+  return unique;
+}
+
+void add_public_text(std::string_view text) { known_secrets().public_texts.emplace(text); }
+
+bool is_in_public_text(std::string_view part) {
+  return std::ranges::any_of(known_secrets().public_texts, [&](const std::string& text) {
+    return text.find(part) != std::string::npos;
   });
 }
 
-std::set<std::string> names_of_secrets() {
-  std::set<std::string> names;
-  for (const SecretForm& form : known_secrets().forms) names.insert(form.name);
-  return names;
+void make_public(const std::string& name) {
+  add_public_text(value_of_secret(name).value_or(""));
+  std::erase_if(known_secrets().plain_words, [&](const auto& word) {
+    return referenced_secrets(word.second) == std::set{name};
+  });
 }
 
+bool knows_secrets() { return !known_secrets().values.empty() || !known_secrets().forms.empty(); }
+
 std::string masked(std::string text) {
-  find_secrets(text, [&](size_t at, size_t length, const std::string& /*name*/) {
-    std::fill_n(text.begin() + static_cast<ptrdiff_t>(at), length, '*');
+  find_secrets(text, [&](size_t at, std::string_view made_up, const std::string& /*name*/) {
+    std::fill_n(text.begin() + static_cast<ptrdiff_t>(at), made_up.size(), '*');
+  });
+  return text;
+}
+
+std::string disguised(std::string text) {
+  find_secrets(text, [&](size_t at, std::string_view made_up, const std::string& /*name*/) {
+    made_up.copy(text.data() + at, made_up.size());
   });
   return text;
 }
 
 std::set<std::string> secrets_in(std::string_view text) {
   std::set<std::string> names;
-  find_secrets(text, [&](size_t, size_t, const std::string& name) { names.insert(name); });
+  find_secrets(text,
+               [&](size_t, std::string_view, const std::string& name) { names.insert(name); });
   return names;
 }
 
@@ -191,43 +354,90 @@ std::string reference_to_secret(std::string_view name) {
   return std::string(kReferenceStart).append(name) + '@';
 }
 
-std::string concealed(std::string text) {
-  // The longest first, because a URL may hold the password of another variable.
-  std::multimap<size_t, const Variables::value_type*, std::greater<>> by_length;
-  for (const auto& variable : known_secrets().values) {
-    if (is_distinctive(variable.second)) by_length.emplace(variable.second.size(), &variable);
+std::string references_to_words(std::string_view name, std::string_view value) {
+  if (value.find_first_of(kWordSeparators) == std::string_view::npos)
+    return reference_to_secret(name);
+  const size_t words = split_words(value, kWordSeparators).size();
+  size_t word = 0;
+  return with_words_changed(value, [&](std::string_view) {
+    return reference_to_secret(fmt::format("{}:{}/{}", name, ++word, words));
+  });
+}
+
+std::string concealed(std::string_view text) {
+  std::multimap<size_t, PrivateWords, std::greater<>> all = all_private_words();
+  std::erase_if(all, [&](const auto& one) {
+    return text.find(one.second.real.front()) == std::string_view::npos;
+  });
+  if (all.empty()) return std::string(text);
+  std::string result;
+  for (size_t at = 0, length = 0; at < text.size(); at += length) {
+    const std::optional<SecretReference> reference = reference_at(text.substr(at));
+    length = 0;
+    for (auto one = all.begin(); !reference && length == 0 && one != all.end(); ++one)
+      length = one->second.replace_at(text, at, result);
+    if (length > 0) continue;
+    length = reference ? reference->length : 1;
+    result += text.substr(at, length);
   }
-  for (const auto& [length, variable] : by_length) {
-    const std::string reference = reference_to_secret(variable->first);
-    for (size_t at = 0; (at = text.find(variable->second, at)) != std::string::npos;
-         at += reference.size())
-      text.replace(at, length, reference);
-  }
-  return text;
+  return result;
+}
+
+std::string resolved(std::string_view text) {
+  if (text.find(kReferenceStart) == std::string_view::npos) return std::string(text);
+  return with_words_changed(text, [](std::string_view stored) {
+    bool has_plain_value = false;
+    std::string real = with_references_replaced(stored, [&](const SecretReference& reference) {
+      const std::optional<std::string> value = value_of_secret(reference.name);
+      std::optional<std::string> part = part_of_value(reference, value);
+      if (!value || !part || part->empty() ||
+          part->find_first_of(kWordSeparators) != std::string::npos)
+        return std::optional<std::string>();
+      remember_secret(reference.name, *value);
+      mask_word_of_value(reference, *value);
+      has_plain_value |= !is_distinctive(*value);
+      return part;
+    });
+    if (has_plain_value) known_secrets().plain_words.try_emplace(real, stored);
+    return real;
+  });
 }
 
 std::string revealed(std::string text) {
-  for (size_t at = 0; (at = text.find(kReferenceStart, at)) != std::string::npos;) {
-    const std::string name = name_in_reference(text, at);
-    const std::optional<std::string> value = name.empty() ? std::nullopt : value_of_secret(name);
-    if (value) text.replace(at, reference_to_secret(name).size(), *value);
-    at += value ? value->size() : 1;
-  }
-  return text;
+  if (text.find(kReferenceStart) == std::string::npos) return text;
+  return with_references_replaced(text, [](const SecretReference& reference) {
+    return part_of_value(reference, value_of_secret(reference.name));
+  });
+}
+
+std::string with_made_up_values(std::string_view text) {
+  return with_references_replaced(text, [](const SecretReference& reference) {
+    const std::optional<std::string> value = value_of_secret(reference.name);
+    if (!value) return value;
+    // A value that is not distinctive has no masks, and of another only a part may have them.
+    const std::string made_up = disguised(*value);
+    std::optional<std::string> part = part_of_value(
+        reference, made_up != *value ? made_up : made_up_like(*value, reference.name));
+    if (part && part->find_first_of(kWordSeparators) != std::string::npos) part.reset();
+    return part;
+  });
 }
 
 std::set<std::string> referenced_secrets(std::string_view text) {
   std::set<std::string> names;
-  for (size_t at = 0; (at = text.find(kReferenceStart, at)) != std::string_view::npos; ++at) {
-    const std::string name = name_in_reference(text, at);
-    if (!name.empty()) names.insert(name);
-  }
+  with_references_replaced(text, [&](const SecretReference& reference) {
+    names.insert(reference.name);
+    return std::optional<std::string>();
+  });
   return names;
 }
 
 std::set<std::string> missing_secrets(std::string_view text) {
-  std::set<std::string> names = referenced_secrets(text);
-  std::erase_if(names, [](const std::string& name) { return value_of_secret(name).has_value(); });
+  std::set<std::string> names;
+  with_references_replaced(text, [&](const SecretReference& reference) {
+    if (!part_of_value(reference, value_of_secret(reference.name))) names.insert(reference.name);
+    return std::optional<std::string>();
+  });
   return names;
 }
 

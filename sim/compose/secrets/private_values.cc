@@ -1,7 +1,5 @@
 #include "sim/compose/secrets/private_values.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 
 #include "sim/child/host/tool.h"
@@ -26,12 +24,13 @@ PrivateValues::PrivateValues(std::vector<std::string> public_names, std::string 
 
 void PrivateValues::add(const std::string& name, const std::string& value) {
   const auto names_it = [&](const std::string& one) { return one == name || one == "*"; };
+  if (std::ranges::any_of(public_names_, names_it)) return add_public_text(value);
   // Reports could not be read if the folders of this machine were masked in them.
   std::error_code ignored;
   const bool is_folder =
       name == "PATH" || (value.starts_with('/') && std::filesystem::is_directory(value, ignored));
   if (!is_switch_or_small_number(value) && !is_folder && referenced_secrets(value).empty() &&
-      std::ranges::none_of(public_names_, names_it) && !has_word(public_text_, value))
+      !has_word(public_text_, value))
     variables_.emplace(name, value);
 }
 
@@ -44,11 +43,7 @@ bool PrivateValues::note_use(const std::string& name, const std::string& value) 
 std::string PrivateValues::hide(const std::string& name, const std::string& value) {
   if (!note_use(name, value) || !hides_) return value;
   // Two env files may give one name different values.
-  std::string unique = name;
-  for (int number = 2; hidden.try_emplace(unique, value).first->second != value; ++number)
-    unique = fmt::format("{}__{}", name, number);
-  remember_secret(unique, value);
-  return reference_to_secret(unique);
+  return reference_to_secret(remember_among(hidden, name, value));
 }
 
 }  // namespace seedbed::compose_file

@@ -1,5 +1,5 @@
 // PrivateValues: the values that a project takes from the shell, or from an env file that git does
-// not track. Any of them may be a secret, so the scenario gets a reference in its place. See
+// not track. Any of them may be a secret, so a stored scenario has a reference in its place. See
 // docs/reference/secrets.md.
 #pragma once
 
@@ -29,13 +29,12 @@ class PrivateValues {
   // The project uses the variable. Returns a reference to its value, or the value if that is
   // public.
   std::string hide(const std::string& name, const std::string& value);
-  // The same where no reference can stand. Returns true if the value is private.
+  // The same in an env file, whose own variable then is private. Returns true if the value is private.
   bool note_use(const std::string& name, const std::string& value);
   size_t uses() const { return uses_; }
 
-  // The private values that references name, and those that the project needs as they are.
+  // The private values that the project uses, by the names in their references.
   Variables hidden;
-  Variables exposed;
 
  private:
   bool hides_ = false;

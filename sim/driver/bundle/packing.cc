@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "sim/child/secrets/secrets.h"
 #include "sim/core/join.h"
 #include "sim/driver/files/bundles.h"
 #include "sim/driver/files/output_file.h"
@@ -86,6 +87,10 @@ container::Census census_of(const Scenario& scenario, const HostUses& uses,
   for (const std::string& path : choices.included)
     included.push_back(std::filesystem::absolute(path));
   container::Census census = container::take_census(uses, included, std::move(images));
+  // A path that the bundle does not know counts as absent too.
+  std::erase_if(census.files, [](const auto& file) {
+    return file.second.status.st_mode == 0 && !secrets_in(file.first).empty();
+  });
   census.ready_scenarios = host_view().ready_scenarios;
   return census;
 }
@@ -102,7 +107,7 @@ PackReport pack_bundle(const StoredReproducer& stored, const std::string& path,
       throw ConfigError(fmt::format("--include {}: there is no such file", included));
   }
   PackReport report{.path = path};
-  OutputFile file(report.path);
+  OutputFile file(report.path, OutputFile::Content::kVerbatim);
   require_servers(reproducer.scenario, stored.path);
   detach_from_checkout(reproducer);
   report.variables = variables_to_pack(reproducer.scenario, choices);
@@ -127,13 +132,14 @@ PackReport pack_bundle(const StoredReproducer& stored, const std::string& path,
 
   container::Census census = census_of(reproducer.scenario, uses, choices);
   census.variables = report.variables.values;
-  report.screened = screen_files(census, project_of(reproducer.scenario), choices);
+  report.outside_files = screen_files(census, project_of(reproducer.scenario), choices);
   report.files =
       census.read_in_images.size() +
       std::ranges::count_if(census.files, [](const auto& one) { return one.second.is_read; });
   container::write_bundle(to_text(reproducer), census,
                           [&](std::string_view bytes) { file.write(bytes); });
   file.commit();
+  report.held_secrets = secrets_in_bundle(path, report.variables);
 
   use_bundle(path, {}, reproducer.scenario);
   Runner runner;

@@ -17,7 +17,8 @@ struct PackReport {
   bool is_same_run = false;      // and that from the bundle
   bool is_same_failure = false;
   PackedVariables variables = {};
-  ScreenedFiles screened = {};
+  std::vector<std::string> outside_files = {};  // see screen_files()
+  std::vector<std::string> held_secrets = {};   // see secrets_in_bundle()
 };
 
 // Blocks. Writes the bundle to `path`. Throws ConfigError and OutputError.

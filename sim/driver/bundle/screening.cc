@@ -7,6 +7,7 @@
 #include <fstream>
 
 #include "sim/child/host/project.h"
+#include "sim/child/secrets/gate.h"
 #include "sim/child/secrets/secret_rules.h"
 #include "sim/child/secrets/secrets.h"
 #include "sim/core/join.h"
@@ -14,6 +15,7 @@
 #include "sim/driver/files/shell_words.h"
 #include "sim/explore/reproducer/replay/manifest.h"
 #include "sim/explore/reproducer/replay/variables.h"
+#include "sim/image/bundle.h"
 
 namespace seedbed {
 namespace {
@@ -77,7 +79,7 @@ std::string next_block(std::ifstream& file) {
 std::set<std::string> secrets_in_file(std::string block, std::ifstream& file) {
   constexpr size_t kOverlap = 64;
   std::set<std::string> names;
-  while (!names_of_secrets().empty()) {
+  while (knows_secrets()) {
     names.merge(secrets_in(block));
     const std::string next = next_block(file);
     if (next.empty()) break;
@@ -97,7 +99,7 @@ PackedVariables variables_to_pack(const Scenario& scenario, const PackChoices& c
     if (!has_closed_environment(scenario)) return describes_session(name) || name == "PWD";
     return name != "PATH" && !is_harmless_variable(name) && std::ranges::count(passed, name) == 0;
   });
-  const std::set<std::string> referenced = referenced_secrets(to_text(scenario));
+  const std::set<std::string> referenced = referenced_secrets(concealed_fields(to_text(scenario)));
   std::map<std::string, std::string, std::greater<>> substitutes;  // a secret before its prefix
   for (const auto& [name, value] : packed.values) {
     const bool is_allowed = std::ranges::count(choices.allowed, name) > 0;
@@ -119,9 +121,9 @@ PackedVariables variables_to_pack(const Scenario& scenario, const PackChoices& c
   return packed;
 }
 
-ScreenedFiles screen_files(const container::Census& census, const std::string& project,
-                           const PackChoices& choices) {
-  ScreenedFiles screened;
+std::vector<std::string> screen_files(const container::Census& census, const std::string& project,
+                                      const PackChoices& choices) {
+  std::vector<std::string> outside;
   std::vector<std::string> refused;
   std::set<std::string> to_allow;
   for (const auto& [path, entry] : census.files) {
@@ -138,21 +140,42 @@ ScreenedFiles screen_files(const container::Census& census, const std::string& p
       refused.push_back(path);
       to_allow.insert("--allow " + shell_word(is_key ? path : dot_entry));
     }
-    if (!is_own && !is_of_system(path) && !is_installed_code(path, head))
-      screened.outside.push_back(path);
-    std::set<std::string> secrets = secrets_in_file(head, file);
-    if (holds_settings(path)) {
-      for (const auto& [name, secret] : secrets_in_settings(head)) secrets.insert(name);
-    }
-    if (is_key || is_declared_secret_file(path) || !secrets.empty())
-      screened.with_secrets.push_back(
-          secrets.empty() ? path : fmt::format("{} ({})", path, join_with(secrets, ", ")));
+    if (!is_own && !is_of_system(path) && !is_installed_code(path, head)) outside.push_back(path);
   }
-  if (refused.empty()) return screened;
+  if (refused.empty()) return outside;
   throw ConfigError(
       fmt::format("the bundle would hold keys, env files or dot files of a home folder: {}. If its "
                   "recipients may read them, add {}",
                   join_first(refused, 5), join_with(to_allow, " ")));
+}
+
+std::vector<std::string> secrets_in_bundle(const std::string& path,
+                                           const PackedVariables& variables) {
+  constexpr std::string_view kHost = "host/";
+  std::vector<std::string> held;
+  for (const container::LayerEntry& member : container::members_of_bundle(path)) {
+    if (!S_ISREG(member.file.mode)) continue;
+    std::ifstream file(member.file.content, std::ios::binary);
+    const std::string head = next_block(file);
+    std::set<std::string> names = secrets_in_file(head, file);
+    std::string place = member.path;
+    bool is_secret = false;
+    if (place.starts_with(kHost)) {
+      place.erase(0, kHost.size() - 1);
+      is_secret = (is_secret_file(place, head) && package_of(place).empty()) ||
+                  is_declared_secret_file(place);
+      if (holds_settings(place)) {
+        for (const auto& [name, secret] : secrets_in_settings(head)) names.insert(name);
+      }
+    } else if (place == "index") {
+      place = "its reproducer, variables or names of files";
+      for (const std::string& allowed : variables.real_secrets) names.erase(allowed);
+    }
+    if (is_secret || !names.empty())
+      held.push_back(names.empty() ? place : fmt::format("{} ({})", place, join_with(names, ", ")));
+  }
+  for (const std::string& name : variables.real_secrets) held.push_back("the variable " + name);
+  return held;
 }
 
 }  // namespace seedbed

@@ -23,13 +23,14 @@ struct PackedVariables {
 };
 PackedVariables variables_to_pack(const Scenario& scenario, const PackChoices& choices);
 
-struct ScreenedFiles {
-  std::vector<std::string> with_secrets;  // "PATH (NAME)", or the path of a key that is allowed
-  std::vector<std::string> outside;       // neither the project's, nor installed
-};
-// Throws ConfigError if the bundle would hold a key, an env file or a dot file of a home folder
-// that `choices` do not name.
-ScreenedFiles screen_files(const container::Census& census, const std::string& project,
-                           const PackChoices& choices);
+// Returns the files that are neither the project's, nor installed. Throws ConfigError if the bundle
+// would hold a key, an env file or a dot file of a home folder that `choices` do not name.
+std::vector<std::string> screen_files(const container::Census& census, const std::string& project,
+                                      const PackChoices& choices);
+
+// Blocks. Searches all of the finished bundle at `path`, and returns the places that hold secrets:
+// "PATH (NAME)", the path of a key, or "the variable NAME".
+std::vector<std::string> secrets_in_bundle(const std::string& path,
+                                           const PackedVariables& variables);
 
 }  // namespace seedbed

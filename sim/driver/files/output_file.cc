@@ -8,8 +8,12 @@
 #include <cerrno>
 #include <cstdio>
 #include <cstring>
+#include <utility>
 
+#include "sim/child/secrets/secrets.h"
 #include "sim/core/check.h"
+#include "sim/core/host/shortage.h"
+#include "sim/explore/concealed_trace.h"
 
 namespace seedbed {
 namespace {
@@ -28,7 +32,30 @@ bool is_special(const std::string& path) {
 
 }  // namespace
 
-OutputFile::OutputFile(std::string path) : path_(std::move(path)) {
+void refuse_output(const std::string& message, int error) {
+  if (shortage_behind(error) == Shortage::kSpace) throw OutputError(message);
+  throw ConfigError(message);
+}
+
+bool OutputAttempts::attempt(const std::function<void()>& write) {
+  std::exception_ptr error;
+  try {
+    write();
+  } catch (const OutputError&) {
+    error = std::current_exception();
+  } catch (const ConfigError&) {
+    error = std::current_exception();
+  }
+  if (!first_error_) first_error_ = error;
+  return !error;
+}
+
+void OutputAttempts::finish() const {
+  if (first_error_) std::rethrow_exception(first_error_);
+}
+
+OutputFile::OutputFile(std::string path, Content content)
+    : path_(std::move(path)), content_(content) {
   if (is_special(path_)) {
     written_path_ = path_;
     file_ = open(path_.c_str(), O_WRONLY | O_APPEND | O_CLOEXEC);
@@ -39,7 +66,8 @@ OutputFile::OutputFile(std::string path) : path_(std::move(path)) {
   }
   if (file_ < 0) {
     unfinished_file = nullptr;
-    throw ConfigError(fmt::format("{}: cannot be written: {}", path_, std::strerror(errno)));
+    const int error = errno;
+    refuse_output(fmt::format("{}: cannot be written: {}", path_, std::strerror(error)), error);
   }
 }
 
@@ -53,24 +81,35 @@ OutputFile::~OutputFile() {
 void OutputFile::write(std::string_view bytes) noexcept {
   if (error_ != 0) return;
   buffer_.append(bytes);
-  if (buffer_.size() >= kBufferBytes) flush();
+  if (buffer_.size() >= kBufferBytes) flush(/*is_last=*/false);
 }
 
-void OutputFile::flush() noexcept {
+// A part of a file may end within a secret, so only the whole frames of a trace leave early.
+std::string OutputFile::take_concealed_bytes(bool is_last) {
+  is_trace_ |= buffer_.starts_with(kTraceMagic);
+  std::string bytes = is_trace_ ? take_concealed_frames(buffer_) : "";
+  if (is_last) bytes += masked(std::exchange(buffer_, {}));
+  return bytes;
+}
+
+void OutputFile::flush(bool is_last) noexcept {
+  const bool conceals = content_ == Content::kMasked && knows_secrets();
+  const std::string concealed_bytes = conceals ? take_concealed_bytes(is_last) : "";
+  const std::string& bytes = conceals ? concealed_bytes : buffer_;
   size_t done = 0;
-  while (done < buffer_.size() && error_ == 0) {
-    const ssize_t count = ::write(file_, buffer_.data() + done, buffer_.size() - done);
+  while (done < bytes.size() && error_ == 0) {
+    const ssize_t count = ::write(file_, bytes.data() + done, bytes.size() - done);
     if (count >= 0) {
       done += static_cast<size_t>(count);
     } else if (errno != EINTR) {
       error_ = errno;
     }
   }
-  buffer_.clear();
+  if (!conceals) buffer_.clear();
 }
 
 void OutputFile::commit() {
-  flush();
+  flush(/*is_last=*/true);
   if (close(file_) != 0 && error_ == 0) error_ = errno;
   file_ = -1;
   const bool renamed = written_path_ != path_;

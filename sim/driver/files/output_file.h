@@ -5,9 +5,11 @@
 //   file.commit();                        // OutputError if something was not written
 //
 // It is written beside its place under another name, and renamed. What is not an ordinary file
-// (a pipe, /dev/stdout) is written to directly.
+// (a pipe, /dev/stdout) is written to directly. Secrets are masked, or in a trace made up.
 #pragma once
 
+#include <exception>
+#include <functional>
 #include <stdexcept>
 #include <string>
 #include <string_view>
@@ -20,9 +22,32 @@ class OutputError : public std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
+// A file or a folder could not be created, with the errno `error`. Throws OutputError if the disk is
+// full, and otherwise ConfigError.
+[[noreturn]] void refuse_output(const std::string& message, int error);
+
+// Lets a command write its files first, so that its report names only those that were written, and
+// still print that report after a failure.
+class OutputAttempts {
+ public:
+  // Calls `write`, and returns false if it has thrown OutputError or ConfigError.
+  bool attempt(const std::function<void()>& write);
+  // Throws the first of those errors.
+  void finish() const;
+
+ private:
+  std::exception_ptr first_error_;
+};
+
 class OutputFile {
  public:
-  explicit OutputFile(std::string path);
+  enum class Content {
+    kMasked,
+    // For an archive whose content has passed the gate already, and for a copy of a user's file.
+    kVerbatim,
+  };
+
+  explicit OutputFile(std::string path, Content content = Content::kMasked);
   // Removes what was not committed.
   ~OutputFile();
   OutputFile(const OutputFile&) = delete;
@@ -36,10 +61,13 @@ class OutputFile {
   const std::string& path() const { return path_; }
 
  private:
-  void flush() noexcept;
+  void flush(bool is_last) noexcept;
+  std::string take_concealed_bytes(bool is_last);
 
   std::string path_;
   std::string written_path_;  // where it is until commit()
+  Content content_;
+  bool is_trace_ = false;
   std::string buffer_;
   int file_ = -1;
   int error_ = 0;  // errno of the first failure

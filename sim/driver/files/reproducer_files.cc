@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "sim/child/secrets/secrets.h"
 #include "sim/core/check.h"
 #include "sim/driver/files/bundles.h"
 #include "sim/driver/files/output_file.h"
@@ -27,7 +28,7 @@ std::vector<std::filesystem::path> reproducers_in(const std::filesystem::path& f
 void make_record_folder(const std::string& folder) {
   std::error_code error;
   std::filesystem::create_directories(folder, error);
-  if (error) throw ConfigError(fmt::format("{}: {}", folder, error.message()));
+  if (error) refuse_output(fmt::format("{}: {}", folder, error.message()), error.value());
 }
 
 std::string read_run_file(const std::string& path) {
@@ -41,6 +42,7 @@ std::string read_run_file(const std::string& path) {
 StoredReproducer parse_stored(const std::string& path, std::string_view content,
                               std::span<const ProtocolSpec> protocols) {
   const std::string text = plain_text(content);
+  add_public_text(text);
   return {path, text, parse_reproducer(text, path, protocols)};
 }
 

@@ -2,7 +2,6 @@
 
 #include <cctype>
 
-#include "sim/child/secrets/secrets.h"
 #include "sim/core/strings.h"
 
 namespace seedbed {
@@ -18,8 +17,7 @@ std::string shell_word(std::string_view word) {
 
 std::string line_of_words(const std::vector<std::string>& words) {
   std::string line;
-  for (const std::string& typed : words) {
-    const std::string word = concealed(typed);
+  for (const std::string& word : words) {
     line.append(line.empty() ? "" : " ");
     line.append(shell_word(word) == word ? word : in_single_quotes(word, R"('"'"')"));
   }

@@ -31,6 +31,7 @@ struct CommandResult {
   uint64_t shortest_stall_us = 0;   // the longest of the shortened stalls; 0 if it is unknown
   std::vector<std::string> notes;
   std::string reproducer;             // a path
+  std::string record_failure;         // the note that says why it could not be written
   std::string identity;               // of the failure, as failure_name_of() gives it
   int max_stall_ms = 0;               // with which the seed fails; 0: the scenario's own
   std::vector<CommandResult> others;  // the hunt's different failures

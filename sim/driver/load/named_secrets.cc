@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <fstream>
 
+#include "sim/child/secrets/gate.h"
 #include "sim/child/secrets/secret_rules.h"
 #include "sim/child/secrets/secrets.h"
 #include "sim/core/check.h"
@@ -45,20 +46,49 @@ void mask_files_of(const programs::RolePlan& role) {
   }
 }
 
+bool is_valid_text(const std::string& text, const Scenario& scenario) try {
+  parse_scenario(text, scenario.name, "", {scenario.protocol, 1});
+  return true;
+} catch (const ConfigError&) {
+  return false;
+}
+
+// A field that refuses a made-up word takes only Seedbed's own, such as the name of a fault. Those
+// are no secrets, and a checker must find them in a trace.
+void make_own_words_public(const Scenario& scenario, const std::string& text) {
+  const std::string stored = concealed_fields(text);
+  if (stored == text || !is_valid_text(text, scenario)) return;
+  for (const std::string& name : referenced_secrets(stored)) {
+    const std::string reference = reference_to_secret(name);
+    const std::string value = revealed(reference);
+    if (!secret_parts(name, value).empty() || references_to_words(name, value) != reference)
+      continue;
+    const std::string made_up = made_up_like(value, name);
+    std::string trial = stored;
+    for (size_t at = 0; (at = trial.find(reference, at)) != std::string::npos; at += made_up.size())
+      trial.replace(at, reference.size(), made_up);
+    if (!is_valid_text(resolved_fields(trial), scenario)) make_public(name);
+  }
+}
+
 }  // namespace
 
 void require_secrets(const Scenario& scenario) {
-  if (!subject_of(scenario).is_users_code) return;
+  const bool has_programs = subject_of(scenario).is_users_code;
+  if (!has_programs && !knows_secrets()) return;
   const std::string text = to_text(scenario);
-  if (const std::set<std::string> missing = missing_secrets(text); !missing.empty()) {
-    throw ConfigError(fmt::format(
-        "the run needs the real value of {}, which no reproducer holds: set that variable",
-        join_with(missing, ", ")));
+  if (has_programs) {
+    if (const std::set<std::string> missing = missing_secrets(text); !missing.empty()) {
+      throw ConfigError(fmt::format(
+          "the run needs the real value of {}, which no reproducer holds: set that variable",
+          join_with(missing, ", ")));
+    }
+    for (const std::string& name : referenced_secrets(text))
+      remember_secret(name, revealed(reference_to_secret(name)));
+    for (const programs::RolePlan& role : programs::plan_of(scenario).roles) mask_files_of(role);
+    make_own_words_public(scenario, text);
   }
-  for (const std::string& name : referenced_secrets(text))
-    mask_secret(name, revealed(reference_to_secret(name)));
-  for (const programs::RolePlan& role : programs::plan_of(scenario).roles) mask_files_of(role);
-  treat_as_public(text);
+  add_public_text(concealed_fields(text));
 }
 
 }  // namespace seedbed

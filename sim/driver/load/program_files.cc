@@ -13,6 +13,8 @@
 #include <set>
 #include <sstream>
 
+#include "sim/child/secrets/gate.h"
+#include "sim/child/secrets/secrets.h"
 #include "sim/child/test_template.h"
 #include "sim/core/check.h"
 #include "sim/core/crash/last_words.h"
@@ -165,6 +167,9 @@ std::optional<std::string> hash_of_program(const Scenario& scenario) {
 std::string digest_of_environment(const Scenario& scenario) {
   std::string text = key_of_digest();
   for (const std::string& variable : inherited_variables(scenario)) text += '\0' + variable;
+  // A store has only the references of these.
+  for (const std::string& name : referenced_secrets(concealed_fields(to_text(scenario))))
+    text += '\0' + revealed(reference_to_secret(name));
   const boost::uuids::uuid digest =
       boost::uuids::name_generator_sha1(boost::uuids::uuid{})(text.data(), text.size());
   constexpr size_t kBytes = 8;

@@ -8,7 +8,9 @@
 #include "sim/driver/files/bundles.h"
 #include "sim/driver/flaky/suite/rebuild.h"
 #include "sim/driver/load/named_programs.h"
+#include "sim/driver/load/named_secrets.h"
 #include "sim/driver/replay/present_scenario.h"
+#include "sim/explore/concealed_trace.h"
 #include "sim/explore/reproducer/replay/program_paths.h"
 #include "sim/explore/reproducer/replay/recorded_rules.h"
 #include "sim/explore/reproducer/replay/variables.h"
@@ -72,6 +74,25 @@ void turn_to_present_code(PreparedReplay& ready, const std::string& path,
   if (was_packed) use_present_templates(ready.present.data, reproducer.scenario.data);
 }
 
+// Learns the private values from where the recording had them, and reads the reproducer again.
+Reproducer with_private_values(const StoredReproducer& stored, bool asks_test_tool,
+                               const DriverContext& context) {
+  Reproducer reproducer = stored.reproducer;
+  // Loading a Compose file teaches this process the values of its env files.
+  remark_on_scenario(reproducer, context);
+  if (asks_test_tool && reproducer.origin.build != nullptr && reproducer.bundle.empty() &&
+      !missing_secrets(to_text(reproducer.scenario)).empty())
+    rebuild_test(reproducer, {});
+  reproducer = parse_stored(stored.path, stored.text, context.protocols).reproducer;
+  try {
+    validate(reproducer.scenario, stored.path);
+  } catch (const ConfigError&) {
+    require_secrets(reproducer.scenario);  // it names the better cause
+    throw;
+  }
+  return reproducer;
+}
+
 }  // namespace
 
 PreparedReplay prepare_replay(const StoredReproducer& stored, const ReplayPurpose& purpose,
@@ -84,10 +105,10 @@ PreparedReplay prepare_replay(const StoredReproducer& stored, const ReplayPurpos
     throw ConfigError("--overlay is for a bundle: see `pack --help`");
   if (!subject_of(reproducer.scenario).is_users_code) return ready;
 
-  const std::string text = to_text(reproducer.scenario);
-  // Loading a Compose file teaches this process the secrets of its env files.
-  if (!referenced_secrets(text).empty()) remark_on_scenario(reproducer, context);
-  treat_as_public(text);
+  if (!referenced_secrets(stored.text).empty()) {
+    reproducer = with_private_values(stored, /*asks_test_tool=*/repeat != nullptr, context);
+    ready.present = reproducer.scenario;
+  }
 
   if (repeat == nullptr) {
     turn_to_present_code(ready, stored.path, std::get<TestPresentCode>(purpose), context);
@@ -105,7 +126,8 @@ PreparedReplay prepare_replay(const StoredReproducer& stored, const ReplayPurpos
 }
 
 RecordedRun prepare_replay(TraceReader& reader, std::span<const ProtocolSpec> protocols) {
-  RecordedRun recorded = recorded_run(reader, protocols);
+  const std::string header = original_header(reader);
+  RecordedRun recorded = recorded_run(TraceReader(header, reader.name()), protocols);
   for (TraceEvent event; reader.next(&event);) {
   }
   if (reader.complete()) give_recorded_variables(reader.footer()->manifest(), recorded.scenario);

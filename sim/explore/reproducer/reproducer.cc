@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "sim/check/compat/stored_sentence.h"
+#include "sim/child/secrets/gate.h"
 #include "sim/child/secrets/secrets.h"
 #include "sim/core/check.h"
 #include "sim/core/hash.h"
@@ -21,6 +22,7 @@
 #include "sim/explore/reproducer/replay/program_paths.h"
 #include "sim/explore/reproducer/replay/recorded_rules.h"
 #include "sim/explore/stored_diagnosis.h"
+#include "sim/explore/stored_scenario.h"
 #include "sim/run/branch/steering.h"
 #include "sim/run/components/components.h"
 #include "sim/run/plan/clients_only.h"
@@ -182,15 +184,18 @@ std::string text_with_head(const Reproducer& reproducer, explore::Reproducer hea
   write_origin(reproducer.origin, head);
   if (reproducer.trace_hash != 0 && reproducer.output.light_hash() == reproducer.trace_hash)
     *head.mutable_output() = reproducer.output;
+  // A replay needs all that is left of the scenario, so no later mask may change it.
+  const std::string scenario = concealed_fields(to_text(reproducer.scenario));
+  if (knows_secrets()) add_public_text(scenario);
   std::string text =
-      std::string(kFirstLine) + masked(text_of(head)) +
+      std::string(kFirstLine) + masked_fields(text_of(head)) +
       "\n# What goes wrong, a line each. There are no other faults. Remove or change any.\n" +
-      script_text(reproducer.script) + "\n# Where, with nothing left to be drawn.\n" +
-      "scenario {\n" + indented(to_text(reproducer.scenario)) + "}\n";
+      concealed_fields(script_text(reproducer.script)) +
+      "\n# Where, with nothing left to be drawn.\n" + "scenario {\n" + indented(scenario) + "}\n";
   if (reproducer.manifest.kernel().empty()) return text;
   trace::Manifest manifest = reproducer.manifest;
   manifest.set_text(digest_of_run_in(text));
-  return fmt::format("{}\n{}\n{}", text, kManifestComment, to_text(manifest));
+  return fmt::format("{}\n{}\n{}", text, kManifestComment, masked_fields(to_text(manifest)));
 }
 
 }  // namespace
@@ -200,7 +205,7 @@ uint64_t hash_of_scenario(const Scenario& scenario) {
   bare.data.clear_directory();
   for (run::Role& role : *bare.data.mutable_role()) role.clear_directory();
   for (run::CheckerProgram& checker : *bare.data.mutable_checker()) checker.clear_directory();
-  return hash_bytes(text_without_rules(bare)) | 1;
+  return hash_bytes(concealed_fields(text_without_rules(bare))) | 1;
 }
 
 Reproducer record(Runner& runner, const Scenario& scenario, uint64_t seed,
@@ -251,7 +256,7 @@ Reproducer parse_reproducer(std::string_view text, std::string_view place,
   FirstError error(place);
   TextFormat::Parser parser;
   parser.RecordErrorsTo(&error);
-  std::string rest(text);
+  std::string rest = resolved_fields(text);
   const std::optional<std::string> scenario = take_block(rest, "scenario");
   if (!parser.ParseFromString(rest, &read)) {
     const std::string unclosed = unclosed_brace(text, place);
@@ -261,8 +266,8 @@ Reproducer parse_reproducer(std::string_view text, std::string_view place,
     throw ConfigError(fmt::format("{}: there is no scenario in it; is it a reproducer?", place));
   }
   Reproducer reproducer{
-      .scenario = parse_scenario(*scenario, read.scenario_name(),
-                                 fmt::format("the scenario in {}", place), protocols),
+      .scenario = parse_stored_scenario(*scenario, read.scenario_name(),
+                                        fmt::format("the scenario in {}", place), protocols),
       .seed = read.seed(),
       .script = read.script(),
       .about = read.about(),

@@ -91,7 +91,7 @@ class Secrets(SecretCase):
         self.assertEqual(secrets_in(contents_of(self.server.folder / file)), set())
         replay = self.server.seedbed(FOUND, "replay", file, "--trace", "a.trace").text
         self.assertIn("status 42", replay)
-        self.assertIn("a.trace may hold the secrets DEPLOY_TOKEN, TLS_PASSPHRASE", replay)
+        self.assertEqual(secrets_in(contents_of(self.server.folder / "a.trace")), set())
         (self.server.folder / ".env").unlink()
         self.assertIn("needs the real value of TLS_PASSPHRASE",
                       self.server.seedbed(REFUSED, "replay", file).text)
@@ -164,9 +164,9 @@ class Origins(Case):
         for words in ["replay", "a.repro"], ["regress", "."]:
             self.assertIn("real value of HOOK,", self.server.seedbed(REFUSED, *words).text)
 
-    def test_a_value_that_must_be_stored_gets_a_warning(self):
+    def test_a_value_that_seedbed_needs_is_printed_as_a_reference(self):
         self.server.edit("compose.yaml", "env_file: other.env", "hostname: $DBPASS")
-        self.assertIn("reproducers will hold the values of DBPASS",
+        self.assertIn('hostname: "@secret:DBPASS@"',
                       self.server.seedbed(PASS, "compose", "compose.yaml").text)
 
     def test_a_program_that_fails_with_a_made_up_value_gets_the_real_one(self):

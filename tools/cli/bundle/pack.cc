@@ -18,14 +18,12 @@ namespace {
 void print_pack_report(const PackReport& report, const PackArguments& arguments,
                        const Context& context) {
   const uintmax_t bytes = std::filesystem::file_size(report.path);
-  std::vector<std::string> secrets = report.screened.with_secrets;
-  for (const std::string& name : report.variables.real_secrets)
-    secrets.push_back("the variable " + name);
+  const std::vector<std::string>& secrets = report.held_secrets;
   if (arguments.json) {
     return fmt::print("{}", dump(Json{{"bundle", report.path},
                                       {"bytes", bytes},
                                       {"files", report.files},
-                                      {"outside_files", report.screened.outside},
+                                      {"outside_files", report.outside_files},
                                       {"made_up_secrets", report.variables.made_up},
                                       {"held_secrets", secrets},
                                       {"is_recorded_run", report.is_recorded_run},
@@ -46,9 +44,9 @@ void print_pack_report(const PackReport& report, const PackArguments& arguments,
                         count_text(report.variables.values.size(), "variable"),
                         report.variables.made_up.empty() ? "" : "; these secrets are made up: ",
                         join_with(report.variables.made_up, ", ")));
-  if (!report.screened.outside.empty())
+  if (!report.outside_files.empty())
     page.item("outside", "it has these files from outside the project: " +
-                             plain(join_with(report.screened.outside, ", ")));
+                             plain(join_with(report.outside_files, ", ")));
   if (!secrets.empty())
     page.item("SECRETS", "it holds real secrets: " + plain(join_with(secrets, ", ")));
   page.blank();

@@ -7,7 +7,6 @@
 #include <set>
 #include <system_error>
 
-#include "sim/child/secrets/secrets.h"
 #include "sim/core/check.h"
 #include "sim/driver/files/output_file.h"
 #include "tools/cli/ci/annotations.h"
@@ -59,7 +58,7 @@ void write_report_files(const ReportArguments& arguments, std::string_view junit
   const auto write = [](const std::string& path, std::string_view text) {
     std::fflush(stdout);  // the file may be /dev/stdout
     OutputFile file(path);
-    file.write(masked(std::string(text)));
+    file.write(text);
     file.commit();
   };
   if (arguments.junit) write(*arguments.junit, junit);

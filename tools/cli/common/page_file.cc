@@ -22,12 +22,18 @@ void mask_texts_in(Json& value) {
   if (value.is_string()) value = masked(value.get<std::string>());
   if (!value.is_structured()) return;
   for (Json& inner : value) mask_texts_in(inner);
+  if (!value.is_object()) return;
+  // A program chooses the keys of the state that it shows.
+  Json shown = Json::object();
+  for (auto member = value.begin(); member != value.end(); ++member)
+    shown[disguised(member.key())] = std::move(*member);
+  value = std::move(shown);
 }
 
 }  // namespace
 
 void mask_secrets_in(Json& data) {
-  if (!names_of_secrets().empty()) mask_texts_in(data);
+  if (knows_secrets()) mask_texts_in(data);
 }
 
 RunResult write_run_page(const std::string& path, const Scenario& scenario, uint64_t seed,
@@ -46,7 +52,8 @@ RunResult write_run_page(const std::string& path, const Scenario& scenario, uint
 }
 
 PageFile::PageFile(const std::optional<std::string>& path, bool quiet)
-    : file_(path ? std::make_unique<OutputFile>(*path) : nullptr), quiet_(quiet) {}
+    : file_(path ? std::make_unique<OutputFile>(*path, OutputFile::Content::kVerbatim) : nullptr),
+      quiet_(quiet) {}
 
 void PageFile::write(const Scenario& scenario, const RunResult& result, std::string_view trace,
                      const Context& context, const PageOptions& options) {
@@ -73,7 +80,7 @@ void PageFile::write(const Scenario& scenario, const RunResult& result, std::str
 void PageFile::write(const Json& data) {
   if (file_ == nullptr) return;
   Json shown = data;
-  mask_secrets_in(shown);
+  mask_secrets_in(shown);  // the page compresses its data
   file_->write(page_html(shown));
   file_->commit();
   if (quiet_) return;

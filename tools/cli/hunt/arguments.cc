@@ -7,7 +7,9 @@
 #include <thread>
 #include <utility>
 
+#include "sim/child/secrets/gate.h"
 #include "sim/core/check.h"
+#include "sim/driver/files/output_file.h"
 #include "sim/driver/load/program_files.h"
 #include "sim/explore/campaign/merge.h"
 #include "sim/run/plan/clients_only.h"
@@ -23,8 +25,9 @@ void make_folder_of(const std::string& path) {
   std::error_code error;
   std::filesystem::create_directories(std::filesystem::path(path).parent_path(), error);
   if (!error) return;
-  throw ConfigError(
-      fmt::format("{}: cannot be written: {}; --store none keeps nothing", path, error.message()));
+  refuse_output(
+      fmt::format("{}: cannot be written: {}; --store none keeps nothing", path, error.message()),
+      error.value());
 }
 
 void add_special_hunts(CLI::App& verb, HuntArguments& arguments) {
@@ -209,7 +212,7 @@ StoreKey store_key(const Selection& selection, const std::string& code, Strategy
     program += fmt::format("{}{}", kProgramEnvironment, digest_of_environment(scenario));
   }
   // These comments keep the results apart from those of a uniform hunt with all checks.
-  std::string text = to_text(scenario);
+  std::string text = concealed_fields(to_text(scenario));
   if (is_clients_only(scenario)) text += "# --clients-only\n";
   if (explorer != Strategy::kUniform) text += fmt::format("# --explorer {}\n", to_string(explorer));
   return {.scenario = scenario.name,

@@ -10,12 +10,14 @@
 #include <system_error>
 #include <utility>
 
+#include "sim/child/secrets/secrets.h"
 #include "sim/core/check.h"
 #include "sim/core/join.h"
 #include "sim/driver/files/output_file.h"
 #include "sim/explore/campaign/ledger.h"
 #include "sim/explore/controls/calm_run.h"
 #include "sim/explore/reproducer/replay/recorded_rules.h"
+#include "sim/explore/stored_scenario.h"
 #include "sim/report/text.h"
 #include "sim/run/gaps/gaps.h"
 #include "sim/run/plan/clients_only.h"
@@ -94,9 +96,10 @@ Selection command_line_of(const explore::HuntPlan::Target& target, const Context
 Selection selection_of(const explore::HuntPlan::Target& target, bool clients_only,
                        const Context& context) {
   Selection selection = command_line_of(target, context);
-  selection.scenario =
-      parse_scenario(target.text(), target.name(),
-                     fmt::format("scenario {} in the stores", target.name()), context.protocols);
+  add_public_text(target.text());
+  selection.scenario = parse_stored_scenario(
+      target.text(), target.name(), fmt::format("scenario {} in the stores", target.name()),
+      context.protocols);
   keep_recorded_rules(selection.scenario);
   if (!target.mutant().empty()) set_mutant(selection.scenario, target.mutant());
   if (clients_only) keep_client_checks(selection.scenario);

@@ -12,6 +12,7 @@
 #include <stdexcept>
 #include <system_error>
 
+#include "sim/child/secrets/secrets.h"
 #include "sim/core/check.h"
 #include "sim/explore/campaign/ledger.h"
 #include "sim/report/text.h"
@@ -34,7 +35,7 @@ constexpr size_t kMostRecorded = 20;
 std::string file_name(const Reproducer& reproducer, uint64_t seed, int number = 1) {
   // A program may have given its assertion any name.
   constexpr size_t kMaxCheckBytes = 60;
-  std::string check = reproducer.check.substr(0, kMaxCheckBytes);
+  std::string check = masked(reproducer.check).substr(0, kMaxCheckBytes);
   if (check.empty() && reproducer.trace_hash == 0) check = reproducer.verdict;  // "crash"
   std::replace_if(
       check.begin(), check.end(),

@@ -178,7 +178,7 @@ void read_message(const fs::path& path, google::protobuf::Message* message) {
 
 void write_text(const fs::path& path, std::string_view text) {
   if (path.has_parent_path()) fs::create_directories(path.parent_path());
-  OutputFile file(path);
+  OutputFile file(path, OutputFile::Content::kVerbatim);
   file.write(text);
   file.commit();
 }

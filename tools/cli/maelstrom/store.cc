@@ -8,6 +8,7 @@
 #include <chrono>
 #include <ctime>
 
+#include "sim/child/secrets/secrets.h"
 #include "sim/driver/files/output_file.h"
 
 namespace seedbed::maelstrom {
@@ -48,10 +49,10 @@ bool TestFolder::link_as(const fs::path& link) const {
   return true;
 }
 
-void TestFolder::log(std::string_view text) { log_ << text << std::flush; }
+void TestFolder::log(std::string_view text) { log_ << masked(std::string(text)) << std::flush; }
 
 void TestFolder::log_of_node(size_t node, std::string_view text) {
-  node_logs_.at(node) << text << std::flush;
+  node_logs_.at(node) << masked(std::string(text)) << std::flush;
 }
 
 void TestFolder::finish(const harness::Report& report) {

@@ -13,6 +13,7 @@
 #include "sim/driver/files/output_file.h"
 #include "sim/driver/files/reproducer_files.h"
 #include "sim/driver/load/named_programs.h"
+#include "sim/explore/concealed_trace.h"
 #include "sim/explore/expectation.h"
 #include "sim/explore/record.h"
 #include "sim/explore/reproducer/replay/byte_comparison.h"
@@ -28,7 +29,6 @@
 #include "tools/cli/common/json.h"
 #include "tools/cli/common/page_file.h"
 #include "tools/cli/common/reproducers.h"
-#include "tools/cli/common/secret_warning.h"
 #include "tools/cli/common/selection.h"
 #include "tools/cli/common/text.h"
 #include "tools/cli/common/trace_file.h"
@@ -79,6 +79,8 @@ Replayed run_again(const RecordedRun& recorded, const TraceFile& original,
   constexpr uint64_t kOtherMemory = 0x9e3779b9;
   Replayed replayed;
   replayed.lacks_digest = !footer.has_output();
+  // Earlier releases stored real values, and this process may know further secrets.
+  const std::string concealed_original = concealed_trace(std::string(original.content));
   Runner runner;
   for (const uint64_t salt : {uint64_t{0}, kOtherMemory}) {
     std::string& trace = replayed.trace;
@@ -88,8 +90,9 @@ Replayed run_again(const RecordedRun& recorded, const TraceFile& original,
                    recorded.seed, {.revision = recorded.revision},
                    [&](std::string_view bytes) { trace += bytes; },
                    {.script = script_of(recorded), .salt = salt});
-    replayed.divergence =
-        diff_traces(original, {trace, salt == 0 ? "the replay" : "the replay in other memory"});
+    replayed.divergence = diff_traces(
+        {concealed_original, original.name},
+        {concealed_trace(trace), salt == 0 ? "the replay" : "the replay in other memory"});
     if (replayed.result.trace_hash == footer.light_hash())
       compare_contents(replayed, recorded.scenario, footer);
     if (replayed.differs()) break;
@@ -194,7 +197,7 @@ int replay_trace(const ReplayArguments& arguments, const std::string& content, O
       record_run(runner, recorded.scenario, recorded.seed, provenance(context),
                  [&](std::string_view bytes) { trace->write(bytes); },
                  {.script = script_of(recorded)});
-      warn_of_secrets_in_trace(recorded.scenario, trace->path(), context);
+      trace->commit();
     }
   }
   print(replayed, same, recorded, arguments, context);
@@ -216,11 +219,9 @@ int replay_file(ReplayArguments arguments, const Context& context) {
   const std::string content = read_run_file(arguments.trace);
   std::unique_ptr<OutputFile> trace;
   if (arguments.new_trace) trace = std::make_unique<OutputFile>(*arguments.new_trace);
-  const int code = looks_like_reproducer(content)
-                       ? replay_reproducer(arguments, content, trace.get(), context)
-                       : replay_trace(arguments, content, trace.get(), context);
-  if (trace != nullptr) trace->commit();
-  return code;
+  return looks_like_reproducer(content)
+             ? replay_reproducer(arguments, content, trace.get(), context)
+             : replay_trace(arguments, content, trace.get(), context);
 }
 
 }  // namespace

@@ -17,7 +17,6 @@
 #include "tools/cli/common/page_file.h"
 #include "tools/cli/common/progress.h"
 #include "tools/cli/common/reproducers.h"
-#include "tools/cli/common/secret_warning.h"
 #include "tools/cli/common/selection.h"
 #include "tools/cli/common/text.h"
 #include "tools/cli/common/trace_file.h"
@@ -208,13 +207,13 @@ int replay_reproducer(const ReplayArguments& arguments, const std::string& conte
                   : next_steps_after(reproducer, shown->result.verdict, file, context),
       .script = &reproducer.script,
       .details = arguments.details};
+  if (trace != nullptr) {
+    trace->write(shown->trace);
+    trace->commit();
+  }
   print_replay(recorded, *shown, found, facts, arguments, context);
   shown->page.write(reproducer.scenario, shown->result, shown->trace, context,
                     {.script = &reproducer.script, .reproduce = again});
-  if (trace != nullptr) {
-    trace->write(shown->trace);
-    warn_of_secrets_in_trace(reproducer.scenario, trace->path(), context);
-  }
   if (found && found->is_nondeterministic) return kExitNondeterminism;
   if (found && found->bundle_is_short) return kExitInconclusive;
   const bool is_reproduced =

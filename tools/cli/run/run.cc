@@ -25,7 +25,6 @@
 #include "tools/cli/common/progress.h"
 #include "tools/cli/common/reproducers.h"
 #include "tools/cli/common/scenario_origin.h"
-#include "tools/cli/common/secret_warning.h"
 #include "tools/cli/common/selection.h"
 #include "tools/cli/common/text.h"
 #include "tools/cli/common/trace_file.h"
@@ -186,7 +185,16 @@ std::string as_called(const Context& context, const Selection& selection, uint64
   return fmt::format("{} run {} --seed {}", context.called, selection.arguments, seed_text(seed));
 }
 
-int run_once(const RunArguments& arguments, const Context& context) {
+void keep_run(const std::string& path, const Selection& selection, uint64_t seed,
+              const Executed& executed, const Context& context) {
+  Reproducer kept = executed.recording ? *executed.recording
+                                       : make_reproducer(selection, seed, executed.result, context);
+  kept.origin = origin_of(selection);
+  write_reproducer(path, kept);
+}
+
+// A file that could not be written is removed from `arguments`, so that no report names it.
+int run_once(RunArguments arguments, const Context& context) {
   if (arguments.real.wanted) require_optional_parts();  // select() may print warnings
   const Selection selection = select(context, arguments.selection, arguments.scenario);
   const uint64_t seed = arguments.seed ? parse_seed(*arguments.seed) : fresh_seed();
@@ -207,6 +215,19 @@ int run_once(const RunArguments& arguments, const Context& context) {
   EventLog log(*selection.scenario.protocol);
   const Executed executed = execute(arguments, selection, seed, context, log, trace.get(), page);
   const RunResult& result = executed.result;
+  OutputAttempts outputs;
+  const auto write = [&](std::optional<std::string>& path, const std::function<void()>& body) {
+    if (path && !outputs.attempt(body)) path.reset();
+  };
+  const auto write_page = [&] {
+    write(arguments.html, [&] {
+      page.write(executed.scenario, result, executed.trace, context,
+                 {.reproduce = selection.reproduce(seed)});
+    });
+  };
+  write(arguments.trace, [&] { trace->commit(); });
+  write(arguments.record, [&] { keep_run(*arguments.record, selection, seed, executed, context); });
+  if (arguments.json) write_page();
   auto small = arguments.json ? nullptr : small_run_of(selection.scenario, result, context);
   if (small != nullptr && !small->is_small()) small.reset();
   const bool reproducible = executed.difference.empty() && !selection.scenario.data.real_time();
@@ -233,18 +254,8 @@ int run_once(const RunArguments& arguments, const Context& context) {
                                                   executed, arguments.details || arguments.twice)
                                             : ""},
                         context));
-  if (trace != nullptr) {
-    trace->commit();
-    warn_of_secrets_in_trace(selection.scenario, trace->path(), context);
-  }
-  page.write(executed.scenario, result, executed.trace, context,
-             {.reproduce = selection.reproduce(seed)});
-  if (arguments.record) {
-    Reproducer kept = executed.recording ? *executed.recording
-                                         : make_reproducer(selection, seed, result, context);
-    kept.origin = origin_of(selection);
-    write_reproducer(*arguments.record, kept);
-  }
+  if (!arguments.json) write_page();
+  outputs.finish();
   if (!executed.difference.empty()) return kExitNondeterminism;
   return exit_code(judge(executed.scenario, result));
 }

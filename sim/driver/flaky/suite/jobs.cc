@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/child/secrets/secrets.h"
 #include "sim/core/join.h"
 #include "sim/driver/cycle.h"
 #include "sim/driver/flaky/search.h"
@@ -52,7 +53,12 @@ SeedReport parse_seed_report(const std::string& text) {
 SuiteJob::SuiteJob(const SuiteTest& test, int max_stall_ms, const SuitePlan& plan,
                    const MessageSocket& parent)
     : max_stall_ms_(max_stall_ms), plan_(plan), search_(plan.search), parent_(parent) {
-  if (test.is_built) search_.build = describe_build(test, plan.runner, plan.command);
+  // A replay asks the suite's command for the private values that it has added.
+  const auto is_private = [&](const std::string& word) {
+    return concealed(word) != word && std::ranges::count(plan.command, word) == 0;
+  };
+  if (test.is_built || std::ranges::any_of(test.command, is_private))
+    search_.build = describe_build(test, plan.runner, plan.command);
   std::filesystem::current_path(test.directory);
   scenario_ = scenario_of(test, plan.scenario, max_stall_ms);
   search_.hunt.workers = 1;
@@ -135,7 +141,8 @@ void SuiteJob::explain(uint64_t seed, bool has_passed, const std::string& reprod
                   {"refused_calls", join_with(run.refused_calls(), ", ")},
                   {"reached_time_limit", run.result.diagnosis.cause == Cause::kTimeLimit},
                   {"output", last_lines_of(run.printed())},
-                  {"reproducer", report.reproducer}}));
+                  {"reproducer", report.reproducer},
+                  {"record_failure", report.record_failure}}));
 }
 
 void apply_explanation(const std::string& text, TestRecord& record, TestFailure& failure) {
@@ -149,6 +156,7 @@ void apply_explanation(const std::string& text, TestRecord& record, TestFailure&
   failure.notes = json.at("notes").get<std::vector<std::string>>();
   failure.output = text_of("output");
   failure.reproducer = text_of("reproducer");
+  failure.record_failure = text_of("record_failure");
   const auto outcome = static_cast<SearchOutcome>(json.at("outcome").get<int>());
   if (outcome == SearchOutcome::kPass || outcome == SearchOutcome::kNondeterminism) {
     record.difference = {failure.lowest.seed, "it failed at first, but not when it was repeated"};

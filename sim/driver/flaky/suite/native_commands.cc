@@ -4,17 +4,24 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <cstdlib>
 #include <system_error>
+#include <tuple>
 
 #include "sim/child/forked.h"
+#include "sim/child/host_limits.h"
+#include "sim/child/secrets/secret_rules.h"
+#include "sim/child/secrets/secrets.h"
 #include "sim/child/variables.h"
 #include "sim/core/check.h"
+#include "sim/core/host/shortage.h"
 #include "sim/core/strings.h"
 #include "sim/driver/files/output_file.h"
 #include "sim/driver/files/shell_words.h"
 #include "sim/driver/files/write_back.h"
 #include "sim/driver/load/scenario_files.h"
+#include "sim/explore/reproducer/replay/variables.h"
 #include "sim/guest/code/elf_file.h"
 #include "sim/run/text/text_blocks.h"
 
@@ -39,6 +46,49 @@ std::string shell_line_of(const CommandWords& command) {
   std::string line = "exec";
   for (const std::string& word : command) line += " " + shell_word(word);
   return line + " </dev/null";
+}
+
+// True for what a build tool says about itself and the project, for paths, and for what the user has
+// typed. Any other variable may come from an env file or from the tool's settings.
+bool is_public_variable_of_tool(const std::string& name, const std::string& value) {
+  constexpr std::array kPrefixes{"CARGO_", "RUST", "MAVEN_", "npm_", "NODE_", "JAVA_"};
+  const auto begins_name = [&](const char* prefix) { return name.starts_with(prefix); };
+  const auto is_path = [](const std::string& path) {
+    std::error_code ignored;
+    return path.starts_with('/') && std::filesystem::exists(path, ignored);
+  };
+  if (!secret_parts(name, value).empty()) return false;
+  return std::ranges::any_of(kPrefixes, begins_name) || name == "PATH" ||
+         is_harmless_variable(name) || is_switch_or_small_number(value) ||
+         std::ranges::all_of(split_words(value, ":"), is_path) ||
+         is_in_public_text(name + "=" + value);
+}
+
+// Tells the gate which of the launcher's variables are private. `named` has those of earlier calls.
+void note_private_variables(const TestBinary& binary, Variables& named) {
+  for (const std::string& word : binary.launcher) {
+    const size_t equals = word.find('=');
+    if (equals == std::string::npos) continue;
+    const std::string name = word.substr(0, equals);
+    const std::string value = word.substr(equals + 1);
+    if (is_public_variable_of_tool(name, value)) continue;
+    resolved(name + "=" + references_to_words(remember_among(named, name, value), value));
+  }
+}
+
+[[noreturn]] void refuse_full_temporary_folder() {
+  throw HostExhausted(
+      fmt::format("the tests could not be listed, because {}", describe_shortage(Shortage::kSpace)),
+      Shortage::kSpace);
+}
+
+void write_helper_file(const std::string& path, std::string_view text) try {
+  OutputFile file(path, OutputFile::Content::kVerbatim);
+  file.write(text);
+  file.commit();
+} catch (const OutputError&) {
+  if (is_temporary_folder_full()) refuse_full_temporary_folder();
+  throw;
 }
 
 // `env` with the variables that differ from Seedbed's; empty if none does.
@@ -123,10 +173,9 @@ TestBinary binary_of(const SuiteRequest& request) {
 
 CallRecorder::CallRecorder(const std::filesystem::path& folder, bool copies_binaries)
     : calls_(make_scratch_folder()) {
-  OutputFile file(script());
-  file.write(fmt::format("copies={}\n{}", copies_binaries ? shell_word(folder.string()) : "",
-                         kRecordingScript));
-  file.commit();
+  write_helper_file(script(),
+                    fmt::format("copies={}\n{}", copies_binaries ? shell_word(folder.string()) : "",
+                                kRecordingScript));
 }
 
 CallRecorder::~CallRecorder() {
@@ -137,9 +186,7 @@ CallRecorder::~CallRecorder() {
 std::string CallRecorder::add_file(const std::string& name, std::string_view text) const {
   const std::filesystem::path path = calls_ / name;
   std::filesystem::create_directories(path.parent_path());
-  OutputFile file(path);
-  file.write(text);
-  file.commit();
+  write_helper_file(path, text);
   std::filesystem::permissions(path, std::filesystem::perms::owner_all);
   return path;
 }
@@ -148,6 +195,7 @@ std::string CallRecorder::run(const CommandWords& tool) {
   // The tool's progress and errors reach stderr. Its stdout says that tests have passed.
   const ShellResult built = run_shell_line(shell_line_of(tool));
   if (!built.succeeded) {
+    if (is_temporary_folder_full()) refuse_full_temporary_folder();
     throw ConfigError(fmt::format("the tests could not be built{}{}",
                                   built.output.empty() ? "" : ":\n",
                                   indented(last_lines_of(built.output))));
@@ -169,6 +217,12 @@ std::vector<TestBinary> CallRecorder::calls() const {
          .arguments = {words.begin() + 2, words.end()},
          .directory = directory});
   }
+  // A replay must give the values the same names.
+  std::ranges::sort(binaries, {}, [](const TestBinary& one) {
+    return std::tie(one.directory, one.launcher, one.arguments, one.path);
+  });
+  Variables named;
+  for (const TestBinary& binary : binaries) note_private_variables(binary, named);
   return binaries;
 }
 

@@ -72,7 +72,7 @@ class CallRecorder {
   std::string add_file(const std::string& name, std::string_view text) const;
   // Blocks, without a limit. Returns the tool's stdout. Throws ConfigError if the tool fails.
   static std::string run(const CommandWords& tool);
-  // The groups of the result are empty.
+  // The groups of the result are empty. The variables that the tool has added become private.
   std::vector<TestBinary> calls() const;
 
  private:

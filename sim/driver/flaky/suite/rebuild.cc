@@ -111,7 +111,7 @@ std::shared_ptr<const explore::TestBuild> describe_build(const SuiteTest& test,
                                                          const CommandWords& command) {
   const auto build = std::make_shared<explore::TestBuild>();
   build->set_runner(std::string(runner.name));
-  for (const std::string& word : command) build->add_word(concealed(word));
+  build->mutable_word()->Assign(command.begin(), command.end());
   build->set_directory(std::filesystem::current_path().lexically_relative(test.directory).string());
   build->set_group(test.group);
   build->set_test(test.name);

@@ -44,8 +44,9 @@ struct TestFailure {
   uint64_t shortest_stall_us = 0;  // 0 if it is unknown
   std::vector<std::string> stalls;
   std::vector<std::string> notes;
-  std::string output;      // its last lines
-  std::string reproducer;  // a path; may be empty
+  std::string output;          // its last lines
+  std::string reproducer;      // a path; may be empty
+  std::string record_failure;  // the note that says why there is none
 };
 
 struct TestRecord {

@@ -10,6 +10,7 @@
 #include "sim/child/host/host_view.h"
 #include "sim/child/host/project.h"
 #include "sim/child/quoted_word.h"
+#include "sim/child/secrets/secrets.h"
 #include "sim/core/join.h"
 #include "sim/run/roles/composer_role.h"
 #include "sim/run/roles/option_value.h"
@@ -68,12 +69,19 @@ void change_paths_of_origin(ScenarioOrigin& origin, const Function& change) {
   }
 }
 
+// Returns true if `text` has changed. Private values stay whole, or the gate would not find them.
+bool replace_folder_in(std::string& text, std::string_view folder, std::string_view by) {
+  const std::string before = concealed(text);
+  const std::string after = with_folder_replaced(before, folder, by);
+  if (after != before) text = before == text ? after : resolved(after);
+  return after != before;
+}
+
 // Replaces `folder` in the commands and variables. Returns true if one has changed.
 bool replace_in_commands(run::Scenario& data, std::string_view folder, std::string_view by) {
   bool has_changed = false;
   const auto replace = [&](std::string& text) {
-    const std::string before = std::exchange(text, with_folder_replaced(text, folder, by));
-    has_changed |= text != before;
+    has_changed |= replace_folder_in(text, folder, by);
   };
   const auto replace_in_line = [&](std::string& line) {
     if (by.find_first_of(" \t'\"") == std::string_view::npos ||
@@ -101,8 +109,7 @@ bool replace_in_quotes(Reproducer& reproducer, std::string_view folder, std::str
   bool has_changed = false;
   for (std::string* text : {&reproducer.about, &reproducer.message, &reproducer.diagnosis.place,
                             &reproducer.diagnosis.output}) {
-    const std::string before = std::exchange(*text, with_folder_replaced(*text, folder, by));
-    has_changed |= *text != before;
+    has_changed |= replace_folder_in(*text, folder, by);
   }
   return has_changed;
 }
