@@ -22,6 +22,7 @@
 #include "sim/core/host/shortage.h"
 #include "sim/core/join.h"
 #include "sim/driver/files/output_file.h"
+#include "sim/explore/campaign/store.h"
 #include "sim/history/printable.h"
 #include "sim/report/text.h"
 #include "sim/run/suggest.h"
@@ -333,6 +334,8 @@ int guarded(const std::string& name, const std::function<int()>& body) {
   } catch (const HostExhausted& error) {
     return fail("error", error.what(), kExitInconclusive);
   } catch (const OutputError& error) {
+    return fail("error", error.what(), kExitInternal);
+  } catch (const StoreError& error) {
     return fail("error", error.what(), kExitInternal);
   } catch (const std::system_error& error) {
     return fail("error", error.what(), kExitInternal);

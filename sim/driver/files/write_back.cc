@@ -4,6 +4,7 @@
 #include <system_error>
 
 #include "sim/child/temporary_root.h"
+#include "sim/core/host/shortage.h"
 #include "sim/driver/files/output_file.h"
 
 namespace seedbed {
@@ -14,9 +15,11 @@ namespace {
 
 fs::path make_folder_in(const fs::path& parent) {
   std::string path = parent / "seedbed-exec-XXXXXX";
-  if (mkdtemp(path.data()) == nullptr)
-    throw std::system_error(errno, std::generic_category(), "cannot create " + path);
-  return path;
+  if (mkdtemp(path.data()) != nullptr) return path;
+  const int error = errno;
+  if (shortage_behind(error) == Shortage::kSpace)
+    throw HostExhausted(describe_shortage(Shortage::kSpace), Shortage::kSpace);
+  throw std::system_error(error, std::generic_category(), "cannot create " + path);
 }
 
 }  // namespace

@@ -238,7 +238,8 @@ class FailureSearch {
       Cycle::keep(reproducer, path);
       report_.reproducer = path;
     } catch (const std::runtime_error& error) {  // the failure must be reported in any case
-      report_.notes.push_back(fmt::format("The reproducer was not kept: {}", error.what()));
+      report_.record_failure = fmt::format("The reproducer was not kept: {}", error.what());
+      report_.notes.push_back(report_.record_failure);
     }
   }
 

@@ -4,6 +4,7 @@
 #include <sqlite3.h>
 
 #include "sim/core/check.h"
+#include "sim/explore/campaign/store.h"
 
 namespace seedbed {
 namespace {
@@ -199,7 +200,10 @@ void with_clear_errors(const std::string& path, const std::function<void()>& bod
   try {
     body();
   } catch (const DatabaseError& error) {
-    throw ConfigError(fmt::format("{}: cannot be used as a store: {}", path, explanation(error)));
+    const std::string message =
+        fmt::format("{}: cannot be used as a store: {}", path, explanation(error));
+    if (error.code() == SQLITE_FULL || error.code() == SQLITE_IOERR) throw StoreError(message);
+    throw ConfigError(message);
   }
 }
 

@@ -14,3 +14,8 @@ seedbed_python_suites(Portable secrets_test.py
   QUICK Secrets.test_exec_keeps
   SLOW Secrets Origins PublishedFiles
   FULL PublishedFiles.test_bundles_are)
+seedbed_python_suites(Portable gate_test.py
+  QUICK Sources.test_a_trace_keeps
+  SLOW Sources EveryFile)
+seedbed_python_suites(Portable full_disk_test.py
+  SLOW FullDisk)

@@ -174,11 +174,13 @@ void CodeCoverage::add_to(Json& report) const {
                              {"lcov", writes_lcov_ ? Json(*arguments_.lcov) : Json(nullptr)}};
 }
 
-void CodeCoverage::write_lcov() const {
+void CodeCoverage::write_lcov() {
   if (!writes_lcov_) return;
+  writes_lcov_ = false;
   OutputFile file(*arguments_.lcov);
   file.write(guest::lcov_text(binaries_));
   file.commit();
+  writes_lcov_ = true;
 }
 
 }  // namespace seedbed

@@ -4,8 +4,8 @@
 //   own_inputs(options.scenarios[0]).block_watcher = coverage.start();
 //   run_campaign(options);             // any runs, in this process or its forks
 //   coverage.finish();
-//   fmt::print("{}", coverage.text());
 //   coverage.write_lcov();
+//   fmt::print("{}", coverage.text());
 #pragma once
 
 #include <cstdint>
@@ -36,8 +36,8 @@ class CodeCoverage {
   std::string text() const;
   // Adds the field "code_coverage".
   void add_to(Json& report) const;
-  // Throws as OutputFile does.
-  void write_lcov() const;
+  // Throws as OutputFile does; the reports then do not name the file.
+  void write_lcov();
 
  private:
   bool is_wanted() const { return !arguments_.first_given().empty(); }

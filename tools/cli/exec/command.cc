@@ -161,8 +161,11 @@ int run_exec(const ExecArguments& arguments, const Context& context) {
     report.notes.emplace_back("The command did not get the piped input: give `--stdin -`.");
   if (uses_data_directory(arguments))
     report.notes.emplace_back("The command's /data is a simulated disk, without the host's files.");
+  OutputAttempts outputs;
+  outputs.attempt([&] { report.coverage.write_lcov(); });
   print_exec_report(report, arguments);
-  report.coverage.write_lcov();
+  outputs.finish();
+  if (arguments.record && !report.record_failure.empty()) return kExitInternal;
   if (hunts || report.outcome == SearchOutcome::kPass) return exit_code(report.outcome);
   if (report.outcome == SearchOutcome::kInconclusive) return kExitCommandNotTested;
   // A recorded assertion may fail although the command exits with 0.

@@ -7,6 +7,7 @@
 
 #include "sim/core/check.h"
 #include "sim/driver/crash_search.h"
+#include "sim/driver/files/output_file.h"
 #include "sim/report/text.h"
 #include "tools/cli/common/interrupt.h"
 #include "tools/cli/common/json.h"
@@ -141,6 +142,8 @@ int hunt_crash_points(const HuntArguments& arguments, const Context& context) {
   const CrashHunt hunt{search_crash_points(cycle, options, coverage.start()), selection, seeds,
                        arguments.gaps == "warn"};
   coverage.finish();
+  OutputAttempts outputs;
+  outputs.attempt([&] { coverage.write_lcov(); });
   if (arguments.json) {
     Json json = crash_hunt_json(hunt, context);
     coverage.add_to(json);
@@ -154,7 +157,7 @@ int hunt_crash_points(const HuntArguments& arguments, const Context& context) {
     keep_reproducer(cycle, ending.first, selection, arguments, context,
                     ++namesakes[{ending.first.check, ending.first.seed}]);
   }
-  coverage.write_lcov();
+  outputs.finish();
   return exit_code_of_crashes(hunt);
 }
 

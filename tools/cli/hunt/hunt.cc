@@ -162,7 +162,7 @@ int hunt_seeds(const HuntArguments& arguments, const Context& context) {
   const std::unique_ptr<Store> store = open_store(arguments, context);
   run(hunt, store.get(), coverage, arguments, context);
   coverage.finish(hunt.result.runs_before);
-  return outcome.publish(hunt, context, coverage);
+  return outcome.publish(hunt, context, std::move(coverage));
 }
 
 }  // namespace

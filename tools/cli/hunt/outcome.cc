@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "sim/core/check.h"
+#include "sim/driver/files/output_file.h"
 #include "tools/cli/hunt/alerts.h"
 #include "tools/cli/hunt/extremes.h"
 #include "tools/cli/hunt/finding_report.h"
@@ -37,7 +38,7 @@ void HuntOutcome::require_writable(const Hunt& hunt) const {
   }
 }
 
-int HuntOutcome::publish(Hunt& hunt, const Context& context, const CodeCoverage& coverage) {
+int HuntOutcome::publish(Hunt& hunt, const Context& context, CodeCoverage coverage) {
   const HuntArguments& arguments = arguments_;
   if (!hunt.result.failure.empty()) {
     fmt::print(stderr, "{}: {}: {}\n", context.program.name, kind_of_failure(hunt.result.failure),
@@ -48,7 +49,6 @@ int HuntOutcome::publish(Hunt& hunt, const Context& context, const CodeCoverage&
   }
   write_reproducers(hunt, arguments, context);
   if (!arguments.json) shrink_first_finding(hunt, arguments, context);
-  for (const std::string& path : arguments.reports.paths()) hunt.files.push_back(shell_word(path));
   // The terminal shows the report of one finding, and the files for CI those of all groups.
   constexpr size_t kMaxReports = 20;
   const bool has_files = !arguments.reports.first_given().empty();
@@ -58,6 +58,17 @@ int HuntOutcome::publish(Hunt& hunt, const Context& context, const CodeCoverage&
     const CampaignFinding& first = *group.first;
     hunt.reports[{first.scenario, first.seed}] = report_of_finding(hunt, first, context);
   }
+  OutputAttempts outputs;
+  if (has_files) {
+    Alerts alerts = alerts_of(hunt, arguments.pages, context);
+    alerts.exit_code = exit_code_of(hunt);
+    outputs.attempt([&] {
+      write_report_files(arguments.reports, junit_xml(hunt, context), alerts, context.program);
+      for (const std::string& path : arguments.reports.paths())
+        hunt.files.push_back(shell_word(path));
+    });
+  }
+  outputs.attempt([&] { coverage.write_lcov(); });
   if (arguments.json) {
     Json json = hunt_json(hunt, hunt.options.revision);
     if (arguments.extremes) json["extremes"] = extremes_json(hunt);
@@ -67,15 +78,10 @@ int HuntOutcome::publish(Hunt& hunt, const Context& context, const CodeCoverage&
     fmt::print("{}{}{}", hunt_text(hunt, arguments.details, context),
                arguments.extremes ? extremes_text(hunt) : "", coverage.text());
   }
-  if (has_files) {
-    Alerts alerts = alerts_of(hunt, arguments.pages, context);
-    alerts.exit_code = exit_code_of(hunt);
-    write_report_files(arguments.reports, junit_xml(hunt, context), alerts, context.program);
-  }
-  if (arguments.html) page_.write(hunt_page(hunt, context));
+  if (arguments.html) outputs.attempt([&] { page_.write(hunt_page(hunt, context)); });
   if (arguments.record || is_guided(hunt)) record_findings(hunt, arguments, context);
   if (arguments.pages) write_pages_of_findings(hunt, context);
-  coverage.write_lcov();
+  outputs.finish();
   return exit_code_of(hunt);
 }
 

@@ -23,7 +23,7 @@ class HuntOutcome {
   // Throws ConfigError if the hunt's reproducers would have no place.
   void require_writable(const Hunt& hunt) const;
   // Returns the exit code.
-  int publish(Hunt& hunt, const Context& context, const CodeCoverage& coverage = {});
+  int publish(Hunt& hunt, const Context& context, CodeCoverage coverage = {});
 
  private:
   const HuntArguments& arguments_;

@@ -92,6 +92,6 @@ guest::BlockWatcher* CodeCoverage::start() { return nullptr; }
 void CodeCoverage::finish(uint64_t) {}
 std::string CodeCoverage::text() const { return ""; }
 void CodeCoverage::add_to(Json&) const {}
-void CodeCoverage::write_lcov() const {}
+void CodeCoverage::write_lcov() {}
 
 }  // namespace seedbed

@@ -128,6 +128,12 @@ ExitCode SuiteReport::exit_code() const {
     return std::ranges::count(records_, status, &TestRecord::status) > 0;
   };
   if (interrupted()) return kExitInterrupted;
+  const auto lacks_reproducer = [](const TestRecord& record) {
+    return std::ranges::any_of(record.failures, [](const TestFailure& failure) {
+      return !failure.record_failure.empty();
+    });
+  };
+  if (arguments_.record && std::ranges::any_of(records_, lacks_reproducer)) return kExitInternal;
   if (has(TestStatus::kNondeterministic)) return kExitNondeterminism;
   if (has(TestStatus::kFlaky) || has(TestStatus::kAlwaysFails)) return kExitFinding;
   return has(TestStatus::kInconclusive) || has(TestStatus::kNotRun) ? kExitInconclusive
@@ -178,6 +184,7 @@ std::string SuiteReport::details(const TestRecord& record, const TestFailure& fa
     text += failure.evidence + "\n";
   if (record.status() == TestStatus::kAlwaysFails) {
     text += end_of_output(failure.output);
+    if (!failure.record_failure.empty()) text += failure.record_failure + "\n";
   } else {
     for (const std::string& note : failure.notes) text += note + "\n";
   }
