@@ -13,9 +13,10 @@ class Interpolator {
   Interpolator(std::string_view text, const Place& place, VariableScope scope, Reading& reading)
       : rest_(text), place_(place), scope_(scope), reading_(reading) {}
 
-  // What stands for a private value in the text.
+  // What stands for a private value in the text. resolved() puts the real words back.
   enum class PrivateForm { kValue, kReference, kReferencesToWords };
   PrivateForm private_form = PrivateForm::kValue;
+  bool has_placeholders = false;  // for which the braces of a private value must not be taken
 
   // Reads to the end or, below depth 0, to the brace that closes a variable. Unless `is_used`, it
   // checks only the syntax.
@@ -93,7 +94,10 @@ class Interpolator {
         return *value;
       }
       std::string text = reading_.use(name, *value);
-      if (text == *value || private_form == PrivateForm::kReference) return text;
+      const bool stays_whole =
+          private_form == PrivateForm::kReference ||
+          (has_placeholders && value->find_first_of("{}") != std::string::npos);
+      if (text == *value || stays_whole) return text;
       return references_to_words(*referenced_secrets(text).begin(), *value);
     }
     if (reading_.unset_variables.insert(name).second) {
@@ -113,33 +117,40 @@ class Interpolator {
   Reading& reading_;
 };
 
+// Where a part of a document lies.
+struct DocumentPart {
+  int depth = 0;
+  bool is_variable = false;
+  bool is_of_scenario = false;  // below x-seedbed
+};
+
 // Seedbed may need any text, so it gets the real value, and the gate conceals that again. Only the
 // value of a program's variable is never read, and keeps its reference until the program starts.
-void interpolate_scalar(Tree& scalar, bool is_variable, VariableScope scope, Reading& reading) {
+void interpolate_scalar(Tree& scalar, DocumentPart part, VariableScope scope, Reading& reading) {
   using enum Interpolator::PrivateForm;
   const std::string written = scalar.text();
   const bool names_variable = scalar.key.empty() && written.find('$') < written.find('=');
-  const bool is_read = !is_variable || names_variable;
+  const bool is_read = !part.is_variable || names_variable;
   Interpolator interpolator(written, scalar.place, scope, reading);
   interpolator.private_form = is_read ? kReferencesToWords : kReference;
+  // A variable that is a whole request or command may have placeholders of its own.
+  const bool is_one_variable = written.rfind('$') == 0 && written.find(' ') == std::string::npos;
+  interpolator.has_placeholders = part.is_of_scenario && !is_one_variable;
   const std::string text = interpolator.read_text(0, /*is_used=*/true);
   scalar.set_text(is_read ? resolved(text) : text);
   scalar.is_plain = false;
 }
 
-// `is_variable` is about `tree` itself, which lies at `depth` in its document.
-void interpolate_below(Tree& tree, int depth, bool is_variable, VariableScope scope,
-                       Reading& reading) {
+void interpolate_below(Tree& tree, DocumentPart part, VariableScope scope, Reading& reading) {
   if (tree.is_scalar() && tree.text().find('$') != std::string::npos)
-    interpolate_scalar(tree, is_variable, scope, reading);
+    interpolate_scalar(tree, part, scope, reading);
   // Higher up, these keys are the names of services.
-  const bool has_variables = depth > 2 && (tree.key == "environment" || tree.key == "env");
-  for (Tree& child : tree.children()) {
-    // Other extensions only hold fragments, which aliases repeat elsewhere.
-    const bool is_fragment = depth == 0 && child.key.starts_with("x-") && child.key != "x-seedbed";
-    interpolate_below(child, depth + 1, is_variable || has_variables || is_fragment, scope,
-                      reading);
-  }
+  part.is_variable |= part.depth > 2 && (tree.key == "environment" || tree.key == "env");
+  // Other extensions only hold fragments, which aliases repeat elsewhere.
+  part.is_variable |= part.depth == 1 && tree.key.starts_with("x-") && tree.key != "x-seedbed";
+  part.is_of_scenario |= tree.key == "x-seedbed";
+  ++part.depth;
+  for (Tree& child : tree.children()) interpolate_below(child, part, scope, reading);
 }
 
 }  // namespace
@@ -170,7 +181,7 @@ std::string interpolate(std::string_view text, const Place& place, VariableScope
 }
 
 void interpolate(Tree& tree, VariableScope scope, Reading& reading) {
-  interpolate_below(tree, 0, /*is_variable=*/false, scope, reading);
+  interpolate_below(tree, {}, scope, reading);
 }
 
 }  // namespace seedbed::compose_file

@@ -403,6 +403,17 @@ std::string resolved(std::string_view text) {
   });
 }
 
+std::string with_secrets_kept_whole(std::string text) {
+  for (const auto& [name, value] : known_secrets().values) {
+    if (!is_distinctive(value) || value.find_first_of(kWordSeparators) == std::string::npos)
+      continue;
+    const std::string reference = reference_to_secret(name);
+    for (size_t at = 0; (at = text.find(value, at)) != std::string::npos; at += reference.size())
+      text.replace(at, value.size(), reference);
+  }
+  return resolved(text);
+}
+
 std::string revealed(std::string text) {
   if (text.find(kReferenceStart) == std::string::npos) return text;
   return with_references_replaced(text, [](const SecretReference& reference) {

@@ -68,6 +68,9 @@ std::string concealed(std::string_view text);
 // Replaces references for Seedbed's own use, so that concealed() restores them. It leaves those to
 // unknown variables, and those to a whole value with separators.
 std::string resolved(std::string_view text);
+// resolved() for text into which a shell or a tool has pasted values without quoting them. A secret
+// with separators becomes a reference, so that it reaches the program as it is.
+std::string with_secrets_kept_whole(std::string text);
 // Replaces all references to known variables, for a program that is about to start.
 std::string revealed(std::string text);
 // Replaces those references by made-up values, which are the ones of disguised().

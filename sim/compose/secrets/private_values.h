@@ -29,7 +29,7 @@ class PrivateValues {
   // The project uses the variable. Returns a reference to its value, or the value if that is
   // public.
   std::string hide(const std::string& name, const std::string& value);
-  // The same in an env file, whose own variable then is private. Returns true if the value is private.
+  // The same in an env file. Returns true if the value is private.
   bool note_use(const std::string& name, const std::string& value);
   size_t uses() const { return uses_; }
 

@@ -22,8 +22,8 @@ class OutputError : public std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
-// A file or a folder could not be created, with the errno `error`. Throws OutputError if the disk is
-// full, and otherwise ConfigError.
+// A file or a folder could not be created, with the errno `error`. Throws OutputError if the disk
+// is full, and otherwise ConfigError.
 [[noreturn]] void refuse_output(const std::string& message, int error);
 
 // Lets a command write its files first, so that its report names only those that were written, and

@@ -311,6 +311,25 @@ class Sources(GateCase):
         self.assertEqual(self.server.reproduction(FOUND, "out/a.repro")["outcome"], "same_run")
         self.server.seedbed(FOUND, "check", "out/a.trace")
 
+    def test_quotes_and_braces_of_a_private_value_reach_the_program(self):
+        value = f"a'b {{{self.secret('a value')}}}"
+        self.server.write("expected", value)
+        self.server.write("app.sh", '[ "$1" = "$(cat expected)" ] && exit 42; sleep 100')
+        self.server.write("app.json", json.dumps(BASE))
+        self.server.write("compose.yaml", """
+            services: {app: {command: sleep 100}}
+            x-seedbed: {faults: {dose: []}, clients: {one: "sh app.sh '${A_VALUE}'"}}
+            """)
+        record = ["--seed", "1", "--record", "out/a.repro"]
+        for name, words in [("A_VALUE", ["run", "compose.yaml", *record]),
+                            ("A_SECRET", ["run", "app.json", f"--command=sh app.sh {value}", *record]),
+                            ("A_SECRET", [*EXEC, "--seeds", "1", *record[2:], "--", "sh", "app.sh",
+                                          value])]:
+            self.server.seedbed(FOUND, *words, **{name: value})
+            self.assertEqual(self.leaks(), [])
+            replay = self.server.seedbed(FOUND, "replay", "out/a.repro", **{name: value})
+            self.assertIn("status 42", replay.text)
+
     def test_a_trace_keeps_a_verdict_that_depends_on_a_secret(self):
         password = self.exported("a password")
         self.server.write("app.sh", 'echo "logged in with $1"; sleep 100')

@@ -48,8 +48,8 @@ std::string shell_line_of(const CommandWords& command) {
   return line + " </dev/null";
 }
 
-// True for what a build tool says about itself and the project, for paths, and for what the user has
-// typed. Any other variable may come from an env file or from the tool's settings.
+// True for what a build tool says about itself and the project, for paths, and for what the user
+// has typed. Any other variable may come from an env file or from the tool's settings.
 bool is_public_variable_of_tool(const std::string& name, const std::string& value) {
   constexpr std::array kPrefixes{"CARGO_", "RUST", "MAVEN_", "npm_", "NODE_", "JAVA_"};
   const auto begins_name = [&](const char* prefix) { return name.starts_with(prefix); };
@@ -58,7 +58,7 @@ bool is_public_variable_of_tool(const std::string& name, const std::string& valu
     return path.starts_with('/') && std::filesystem::exists(path, ignored);
   };
   if (!secret_parts(name, value).empty()) return false;
-  return std::ranges::any_of(kPrefixes, begins_name) || name == "PATH" ||
+  return std::ranges::any_of(kPrefixes, begins_name) || name == "PATH" || name == "EDITOR" ||
          is_harmless_variable(name) || is_switch_or_small_number(value) ||
          std::ranges::all_of(split_words(value, ":"), is_path) ||
          is_in_public_text(name + "=" + value);
