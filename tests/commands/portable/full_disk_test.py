@@ -25,7 +25,8 @@ class FullDisk(Case):
         return ["--", "node", "--test"]
 
     def test_a_hunt_does_not_call_its_report_written(self):
-        ran = self.server.seedbed(UNWRITTEN, *HUNT, "--store", "none", "--junit", self.full / "a.xml")
+        ran = self.server.seedbed(UNWRITTEN, *HUNT, "--store", "none",
+                                  "--junit", self.full / "a.xml")
         self.assertIn("No space left on device", ran.stderr)
         self.assertIn("2 runs", ran.stdout)
         self.assertNotIn("a.xml", ran.stdout)

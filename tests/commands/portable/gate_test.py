@@ -187,19 +187,22 @@ class EveryFile(GateCase):
             names = [step[0] for step in path]
             secret = self.exported(".".join(names))
             texts = (form % secret for form in FORMS)
-            text = next((one for one in texts if self.run_with_field(BASE, path, one) != REFUSED), "")
+            accepted = (one for one in texts if self.run_with_field(BASE, path, one) != REFUSED)
+            text = next(accepted, "")
             if not text:
                 continue
             stored.append(".".join(names))
             if not ALONE & set(names) and self.run_with_field(together, path, text) == FOUND:
                 together = with_field(together, path, text)
-        self.assertLessEqual({"description", "role.name", "role.file.text", "options.kit.http.header",
-                              "options.service.container.hostname"}, set(stored))
+        self.assertLessEqual({"description", "role.name", "role.file.text",
+                              "options.kit.http.header", "options.service.container.hostname"},
+                             set(stored))
         self.server.write("fields.json", json.dumps(together))
         self.use_scenario("json", "fields.json")
 
     def plant_in_arguments(self):
-        self.server.write("app.textproto", 'protocol: "servers" command: "true" role { name: "app" }')
+        self.server.write("app.textproto",
+                          'protocol: "servers" command: "true" role { name: "app" }')
         self.use_scenario("text", "app.textproto",
                           "--command", f"sh app.sh {self.exported('--command')}",
                           "--set", f"description={self.exported('--set')}")
@@ -287,9 +290,9 @@ class Sources(GateCase):
         self.assertEqual(self.server.reproduction(FOUND, file)["outcome"], "same_run")
 
     def test_exec_warns_of_a_header_with_credentials(self):
-        ran = self.server.seedbed(FOUND, *EXEC, "--seeds", "1", "--record", "a.repro", "--", "false",
-                                  "-H", "Authorization: Bearer Other1a", "-H", "Accept: text/plain",
-                                  "-H", "X-Api-Key: Other2b")
+        ran = self.server.seedbed(FOUND, *EXEC, "--seeds", "1", "--record", "a.repro", "--",
+                                  "false", "-H", "Authorization: Bearer Other1a",
+                                  "-H", "Accept: text/plain", "-H", "X-Api-Key: Other2b")
         self.assertEqual(re.findall(r"argument (\d) of the command", ran.text), ["2", "6"])
 
     def test_seedbed_gets_the_real_values_that_it_needs(self):
@@ -322,7 +325,8 @@ class Sources(GateCase):
             """)
         record = ["--seed", "1", "--record", "out/a.repro"]
         for name, words in [("A_VALUE", ["run", "compose.yaml", *record]),
-                            ("A_SECRET", ["run", "app.json", f"--command=sh app.sh {value}", *record]),
+                            ("A_SECRET", ["run", "app.json", f"--command=sh app.sh {value}",
+                                          *record]),
                             ("A_SECRET", [*EXEC, "--seeds", "1", *record[2:], "--", "sh", "app.sh",
                                           value])]:
             self.server.seedbed(FOUND, *words, **{name: value})
