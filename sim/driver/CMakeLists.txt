@@ -14,4 +14,4 @@ target_link_libraries(seedbed_driver_optional PRIVATE
   $<BUILD_INTERFACE:nlohmann_json::nlohmann_json>)
 seedbed_text_files(seedbed_driver_optional seedbed native_plugins
   ${CMAKE_CURRENT_SOURCE_DIR}/flaky/plugins record_node.cjs SeedbedRecorder.java SeedbedSuite.java
-  SeedbedPlatform.java SeedbedJUnit4.java SeedbedWarmUp.java build_agent.sh)
+  SeedbedPlatform.java SeedbedJUnit4.java SeedbedWarmUp.java build_agent.sh record_call.sh)

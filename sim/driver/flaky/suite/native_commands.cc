@@ -28,20 +28,6 @@
 namespace seedbed {
 namespace {
 
-// Each call gets a folder, because a tool may make several at once.
-constexpr std::string_view kRecordingScript = R"sh(set -e
-call=$(mktemp -d "${0%/*}/call-XXXXXX")
-binary=$1
-shift
-if [ -n "$copies" ]; then
-  copy=$(mktemp -d "$copies/binary-XXXXXX")
-  cp "$binary" "$copy"
-  binary=$copy/${binary##*/}
-fi
-cat /proc/$$/environ >"$call/variables"
-printf '%s\0' "$(pwd -P)" "$binary" "$@" >"$call/words"
-)sh";
-
 std::string shell_line_of(const CommandWords& command) {
   std::string line = "exec";
   for (const std::string& word : command) line += " " + shell_word(word);
@@ -175,7 +161,7 @@ CallRecorder::CallRecorder(const std::filesystem::path& folder, bool copies_bina
     : calls_(make_scratch_folder()) {
   write_helper_file(script(),
                     fmt::format("copies={}\n{}", copies_binaries ? shell_word(folder.string()) : "",
-                                kRecordingScript));
+                                native_plugins().at("record_call.sh")));
 }
 
 CallRecorder::~CallRecorder() {
