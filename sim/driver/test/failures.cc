@@ -132,6 +132,7 @@ void keep_for_test(Reproducer reproducer, const CampaignFinding& finding, const 
     Cycle::keep(reproducer, path);
     test.reproducer = path.string();
   } catch (const std::runtime_error& error) {  // the finding must be reported in any case
+    test.has_lost_reproducer = true;
     test.message += fmt::format("\nThe reproducer was not kept: {}", error.what());
   }
 }

@@ -1,6 +1,6 @@
 """A full disk is named as the cause, and nothing is called written that was not."""
 
-from machines import EXEC, INCONCLUSIVE, ROOT, Case, in_namespace, main
+from machines import EXEC, INCONCLUSIVE, PASS, ROOT, Case, in_namespace, main
 
 UNWRITTEN = 3
 CALM = ROOT / "scenarios/raft/calm.textproto"
@@ -36,6 +36,20 @@ class FullDisk(Case):
                                "--html", self.full / "a.html", "--record", "a.repro")
         self.assertEqual({"trace", "page", "recorded"} & set(ran), {"recorded"})
         self.assertIn("script {", self.server.read("a.repro"))
+
+    def test_a_replay_does_not_name_its_unwritten_page(self):
+        self.server.seedbed(PASS, "run", CALM, "--trace", "a.trace", "--record", "a.repro")
+        for file in "a.trace", "a.repro":
+            ran = self.server.seedbed(UNWRITTEN, "replay", file, "--json",
+                                      "--html", self.full / "a.html")
+            self.assertIn("No space left on device", ran.stderr)
+            self.assertNotIn("a.html", ran.stdout)
+
+    def test_a_test_reports_its_finding_and_that_it_was_not_kept(self):
+        ran = self.server.seedbed(UNWRITTEN, "test", ROOT / "scenarios/raft/flapping.textproto",
+                                  "--mutant", "raft.b05-commit-unverified", "--seeds", "1..20",
+                                  "--workers", "1", "--no-shrink", "--reproducers", self.full)
+        self.assertRegex(" ".join(ran.text.split()), "was not kept: .*No space left on device")
 
     def test_a_full_store_is_an_unwritten_result(self):
         ran = self.server.seedbed(UNWRITTEN, *HUNT, "--store", self.full / "a.sqlite")

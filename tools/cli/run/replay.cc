@@ -200,9 +200,11 @@ int replay_trace(const ReplayArguments& arguments, const std::string& content, O
       trace->commit();
     }
   }
-  print(replayed, same, recorded, arguments, context);
+  // The JSON names the page, so it comes after it.
+  if (!arguments.json) print(replayed, same, recorded, arguments, context);
   page.write(recorded.scenario, replayed.result, replayed.trace, context,
              {.script = script_of(recorded), .reproduce = again});
+  if (arguments.json) print(replayed, same, recorded, arguments, context);
   if (replayed.differs() && same == SameCode::kYes && !was_starved(replayed.result) &&
       replayed.differences.is_empty())
     return kExitNondeterminism;

@@ -211,9 +211,11 @@ int replay_reproducer(const ReplayArguments& arguments, const std::string& conte
     trace->write(shown->trace);
     trace->commit();
   }
-  print_replay(recorded, *shown, found, facts, arguments, context);
+  // The JSON names the page, so it comes after it.
+  if (!arguments.json) print_replay(recorded, *shown, found, facts, arguments, context);
   shown->page.write(reproducer.scenario, shown->result, shown->trace, context,
                     {.script = &reproducer.script, .reproduce = again});
+  if (arguments.json) print_replay(recorded, *shown, found, facts, arguments, context);
   if (found && found->is_nondeterministic) return kExitNondeterminism;
   if (found && found->bundle_is_short) return kExitInconclusive;
   const bool is_reproduced =

@@ -60,7 +60,9 @@ void add_test_message(Page& page, const std::string& message) {
 
 }  // namespace
 
-ExitCode exit_code_of_test(const TestReport& test) { return facts_of(test.outcome).code; }
+ExitCode exit_code_of_test(const TestReport& test) {
+  return test.has_lost_reproducer ? kExitInternal : facts_of(test.outcome).code;
+}
 
 Json test_json(const TestReport& test, const Selection& selection, const Context& context) {
   Json replays = Json::array();
