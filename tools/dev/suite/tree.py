@@ -16,6 +16,7 @@ TESTED_WITH_THE_CODE = {
     "docs/guide/outside_services.md",
     "docs/guide/real_servers.md",
     "docs/guide/your_own_workload.md",
+    "docs/reference/defaults.md",
     "docs/reference/faults.md",
     "docs/reference/isolation.md",
     "docs/reference/libraries/server_clients.md",
