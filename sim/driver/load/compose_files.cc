@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/child/secrets/gate.h"
 #include "sim/compose/project.h"
 #include "sim/compose/scenario_text.h"
 #include "sim/compose/translation.h"
@@ -23,7 +24,6 @@ using compose_file::SecretValues;
 
 struct ComposeDraft {
   compose_file::Project project;
-  std::string text;  // of the draft
   Draft draft;
 };
 
@@ -56,7 +56,7 @@ ComposeDraft read_compose_files(const std::vector<std::filesystem::path>& files,
                    .outside_hosts = std::move(translation.outside_hosts),
                    .has_only_tests = translation.has_only_tests,
                    .lacks_env_file = project.lacks_env_file};
-  return {.project = std::move(project), .text = text.text(), .draft = std::move(draft)};
+  return {.project = std::move(project), .draft = std::move(draft)};
 }
 
 std::string names_of_variables(const Variables& variables) {
@@ -65,8 +65,7 @@ std::string names_of_variables(const Variables& variables) {
   return join_with(names, ", ");
 }
 
-void give_notes_on_secrets(const ComposeDraft& read, const DriverContext& context) {
-  const compose_file::Project& project = read.project;
+void give_notes_on_secrets(const compose_file::Project& project, const DriverContext& context) {
   if (project.lacks_env_file)
     context.warn("an env file is absent, so Seedbed uses a reproducer's made-up secrets instead");
   if (!project.made_up_secrets.empty()) {
@@ -80,16 +79,6 @@ void give_notes_on_secrets(const ComposeDraft& read, const DriverContext& contex
         "git does not track the values of {}, so reproducers only name these variables. To "
         "store one, name it in `x-seedbed: {{secrets: {{public: [NAME]}}}}`",
         names_of_variables(project.hidden_values)));
-  }
-  Variables stored = project.exposed_values;
-  std::erase_if(stored,
-                [&](const auto& one) { return read.text.find(one.second) == std::string::npos; });
-  if (!stored.empty()) {
-    context.warn(fmt::format(
-        "reproducers will hold the values of {}, because Seedbed itself needs them, for "
-        "example as a path or the name of an image. If that is fine, name them in "
-        "`x-seedbed: {{secrets: {{public: [NAME]}}}}`",
-        names_of_variables(stored)));
   }
 }
 
@@ -139,7 +128,7 @@ Draft read_translation(const compose_file::ScenarioText& translation, const std:
 Draft read_compose_file(const ScenarioFile& file, const LoadRequest& request,
                         const DriverContext& context) {
   ComposeDraft read = read_with_working_secrets(file, request, context);
-  give_notes_on_secrets(read, context);
+  give_notes_on_secrets(read.project, context);
   return std::move(read.draft);
 }
 
@@ -147,10 +136,10 @@ std::string equivalent_scenario(const std::vector<std::filesystem::path>& files,
                                 const LoadRequest& request, const DriverContext& context) {
   ComposeDraft read =
       read_compose_files(files, files.front(), request, context, SecretValues::kMadeUp);
-  give_notes_on_secrets(read, context);
+  give_notes_on_secrets(read.project, context);
   complete_draft(read.draft, request);  // refuses an invalid scenario
   add_defaults_of_source(read.draft);
-  return to_text(read.draft.scenario);
+  return concealed_fields(to_text(read.draft.scenario));
 }
 
 }  // namespace seedbed

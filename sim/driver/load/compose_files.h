@@ -10,7 +10,7 @@
 namespace seedbed {
 
 // A scenario in the text format that means the same as the `files`, with paths that count from the
-// folder of the first. Throws ConfigError.
+// folder of the first. It has references in place of private values. Throws ConfigError.
 std::string equivalent_scenario(const std::vector<std::filesystem::path>& files,
                                 const LoadRequest& request, const DriverContext& context);
 

@@ -115,7 +115,8 @@ Draft read_json_file(const ScenarioFile& file, const std::string& place,
                      const DriverContext& context) {
   using compose_file::ScenarioText;
   constexpr std::string_view kManual = "docs/reference/scenarios.md";
-  Tree fields = JsonTreeReader(concealed(plain_text(read_file(file.path))), place).read_object();
+  Tree fields = JsonTreeReader(with_secrets_kept_whole(plain_text(read_file(file.path))), place)
+                    .read_object();
   Draft::Json json{.defaults = defaults_named(fields["defaults"]),
                    .required_faults = fields["required_faults"].texts()};
   fields.erase_if(

@@ -125,6 +125,7 @@ void reduce_to_client_checks(Scenario& scenario) {
 
 Draft read_text(std::string_view text, const std::string& name, const std::string& place,
                 const DriverContext& context) {
+  add_public_text(text);
   Draft draft;
   draft.scenario = parse_unvalidated_scenario(text, name, place, context.protocols, &draft.stated);
   draft.place_of = [text = std::string(text), place](std::string_view field) {
@@ -185,7 +186,6 @@ LoadedScenario load_draft(const Draft& draft, const LoadRequest& request) {
   excuse_default_faults(scenario, loaded.optional_faults);
   note_obstacle(scenario);
   require_secrets(scenario);
-  if (!names_of_secrets().empty()) treat_as_public(to_text(scenario));
   return loaded;
 }
 

@@ -40,16 +40,18 @@ void SelectionArguments::add_clients_only_to(CLI::App& verb) {
 
 namespace {
 
-// A shell may have put the values of secrets into the arguments.
-LoadRequest concealed_request(LoadRequest request) {
-  if (request.command) request.command = concealed(*request.command);
-  for (std::string& setting : request.settings) setting = concealed(setting);
+// A shell may have put secrets into the arguments, and a command that Seedbed has printed has
+// references to them.
+LoadRequest request_with_secrets(LoadRequest request) {
+  if (request.command) request.command = with_secrets_kept_whole(*request.command);
+  for (std::string& setting : request.settings) setting = with_secrets_kept_whole(setting);
   return request;
 }
 
 std::string changes_text(const LoadRequest& request) {
   std::string text;
-  for (const std::string& setting : request.settings) text += " --set " + shell_word(setting);
+  for (const std::string& setting : request.settings)
+    text += " --set " + shell_word(concealed(setting));
   if (request.images) text += " --images";
   return text;
 }
@@ -57,7 +59,7 @@ std::string changes_text(const LoadRequest& request) {
 std::string options_text(const LoadRequest& request) {
   std::string text;
   if (request.mutant) text += " --mutant " + shell_word(*request.mutant);
-  if (request.command) text += " --command " + shell_word(*request.command);
+  if (request.command) text += " --command " + shell_word(concealed(*request.command));
   if (request.real_time) text += " --real-time";
   if (request.level) text += " --level " + *request.level;
   return text + changes_text(request) + (request.clients_only ? " --clients-only" : "");
@@ -67,7 +69,7 @@ std::string options_text(const LoadRequest& request) {
 
 Selection select(const Context& context, const SelectionArguments& arguments,
                  const std::string& wanted) {
-  const LoadRequest request = concealed_request(arguments);
+  const LoadRequest request = request_with_secrets(arguments);
   const ScenarioFile file = context.scenario_files(arguments.directory).find(wanted);
   const DriverContext driver = context.driver();
   const auto draft = std::make_shared<const Draft>(read_draft(file, request, driver));

@@ -109,7 +109,8 @@ std::vector<std::string> exec_settings(const ExecArguments& arguments) {
   set_size("options.memory_limit_mib", "--memory-limit", arguments.memory_limit);
   set_size("options.exec.output_limit_mib", "--output-limit", arguments.output_limit);
   if (arguments.closed) settings.emplace_back("options.supervision.closed_environment=true");
-  for (const std::string& setting : arguments.settings) settings.push_back(concealed(setting));
+  for (const std::string& setting : arguments.settings)
+    settings.push_back(with_secrets_kept_whole(setting));
   return settings;
 }
 
@@ -123,7 +124,7 @@ void set_command_and_paths(Scenario& scenario, const ExecArguments& arguments) {
 
 void set_exec_input(Scenario& scenario, const ExecArguments& arguments) {
   if (const auto input = exec_input(arguments))
-    programs::options_of_servers(scenario)->mutable_exec()->set_input(concealed(*input));
+    programs::options_of_servers(scenario)->mutable_exec()->set_input(*input);
 }
 
 }  // namespace
