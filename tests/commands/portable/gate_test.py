@@ -148,7 +148,8 @@ class EveryFile(GateCase):
         self.write(PASS, "shrink", file, "--out", f"out/{name}-small.repro")
         self.write(None, "explain", file, "--html", f"out/{name}-explained.html")
         self.write(FOUND, "regress", file, "--junit", f"out/{name}-regress.xml")
-        self.write(PASS, "export", file, "--to", "perfetto", "--out", f"out/{name}.pftrace")
+        for form in "perfetto", "shiviz", "mermaid":
+            self.write(PASS, "export", file, "--to", form, "--out", f"out/{name}.{form}")
         packed = self.write(PASS, "pack", file, "--out", bundle, "--json")
         self.assertEqual(json.loads(packed.stdout)["held_secrets"], [])
         # A reader of the trace has none of the variables.
@@ -167,6 +168,10 @@ class EveryFile(GateCase):
                    "--junit", f"{out}-merged.xml")
         self.write(FOUND, "test", *scenario, "--seeds", "1", "--workers", "1",
                    "--record", f"{out}-test", "--junit", f"{out}-test.xml")
+        self.write(PASS, "compare", *scenario, "--seeds", "1", "--sweep", "faults.begin_ms=1,2",
+                   "--measure", "ok", "--plot", f"{out}.svg")
+        self.write(None, "compare", *scenario, "--seeds", "2", "--save-costs", f"{out}.costs")
+        self.write(FOUND, "check", f"{out}.trace", "--html", f"{out}-checked.html")
         self.use_reproducer(f"{out}.repro", name)
 
     def run_with_field(self, scenario, path, text):
@@ -233,6 +238,12 @@ class EveryFile(GateCase):
                             "input", "--", "sh", "app.sh", self.exported("exec"))
         self.use_reproducer("out/exec.repro", "exec")
 
+    def plant_in_maelstrom(self):
+        self.write(None, "maelstrom", "test", "-w", "echo", "--node-count", "1", "--html",
+                   "out/maelstrom.html", "--bin", "/bin/sh", "app.sh", self.exported("maelstrom"))
+        self.assertTrue(list((self.server.folder / "store").rglob("n0.log")))
+        (self.server.folder / "store").rename(self.out / "store")
+
     def plant_in_suite(self):
         self.add_cargo_project({"TENANT": self.secret("Cargo's [env]")})
         self.use_reproducer(self.hunt_in_suite("cargo", "test", "--lib", "--offline"), "suite")
@@ -240,7 +251,7 @@ class EveryFile(GateCase):
     def test_no_verb_writes_a_secret_of_any_source_or_field(self):
         self.tool("zstd")
         for plant in (self.plant_in_arguments, self.plant_in_compose, self.plant_in_exec,
-                      self.plant_in_suite, self.plant_in_fields):
+                      self.plant_in_maelstrom, self.plant_in_suite, self.plant_in_fields):
             with self.subTest(plant.__name__):
                 plant()
         self.assertEqual(self.leaks(), [])

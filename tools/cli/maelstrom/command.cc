@@ -13,6 +13,7 @@
 #include "protocols/maelstrom/harness/harness.h"
 #include "protocols/maelstrom/spec.h"
 #include "sim/child/command.h"
+#include "sim/child/secrets/secrets.h"
 #include "sim/core/check.h"
 #include "sim/driver/files/output_file.h"
 #include "sim/guest/guest.h"
@@ -248,6 +249,7 @@ MaelstromExit run_subcommand(const std::vector<std::string>& arguments, const st
 
 int run_maelstrom_command(const std::vector<std::string>& arguments, const std::string& called) {
   install_crash_handler();
+  remember_secrets(variables_of_process());
   const SafeOutput safe(Terminal::detect());
   try {
     const int code = maelstrom::run_subcommand(arguments, called);
