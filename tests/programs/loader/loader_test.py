@@ -70,11 +70,15 @@ class Settings(Case):
         points = self.seedbed(PASS, "compare", "compose.yaml", "--seeds=1", "--json",
                               "--sweep=faults.begin_ms=0,20000")
         self.assertEqual([point["point"]["faults.begin_ms"] for point in points], [0, 20000])
+        self.seedbed(PASS, "compare", "compose.yaml", "--seeds=1", "--sweep=faults.end_ms=900,2000")
+        self.assertNotIn("variants of a draw", self.log)
         self.write("kit.textproto", """
             protocol: "servers" role { name: "store" command: "sleep 100000" }
             options { kit { adapter: "true" } }""")
         self.seedbed(PASS, "compare", "kit.textproto", "--seeds=1", "--sweep=workload.keys=1,2",
                      "--set=options.kit.workload=set")
+        self.seedbed(PASS, "compare", "kit.textproto", "--seeds=1",
+                     "--sweep=options.kit.workload=set,queue")
 
 
 class Disks(Case):

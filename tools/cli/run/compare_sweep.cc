@@ -60,6 +60,8 @@ class SweepCommand {
     for (const std::string& wanted : arguments.scenarios) {
       selections_.push_back(select(context, without_settings, wanted));
       scenarios.push_back(selections_.back().scenario);
+      // The grid warns of the file's own draws. Those of the defaults follow each point's values.
+      *scenarios.back().data.mutable_draw() = selections_.back().draft->scenario.data.draw();
       protocols.push_back(scenarios.back().protocol);
     }
     result_.options = selections_.front().options + set_options(arguments.selection.settings);
