@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "sim/child/secrets/gate.h"
 #include "sim/child/secrets/secrets.h"
 #include "sim/core/join.h"
 #include "sim/driver/files/bundles.h"
@@ -131,11 +132,13 @@ PackReport pack_bundle(const StoredReproducer& stored, const std::string& path,
   report.is_recorded_run = result.trace_hash == recorded_hash;
 
   container::Census census = census_of(reproducer.scenario, uses, choices);
+  leave_out_password_hashes(census, choices);
   census.variables = report.variables.values;
   report.outside_files = screen_files(census, project_of(reproducer.scenario), choices);
   report.files =
       census.read_in_images.size() +
       std::ranges::count_if(census.files, [](const auto& one) { return one.second.is_read; });
+  report.needed_variables = referenced_secrets(concealed_fields(to_text(reproducer.scenario)));
   container::write_bundle(to_text(reproducer), census,
                           [&](std::string_view bytes) { file.write(bytes); });
   file.commit();

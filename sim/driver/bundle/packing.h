@@ -2,6 +2,7 @@
 // replays that.
 #pragma once
 
+#include <set>
 #include <string>
 
 #include "sim/driver/bundle/screening.h"
@@ -19,6 +20,7 @@ struct PackReport {
   PackedVariables variables = {};
   std::vector<std::string> outside_files = {};  // see screen_files()
   std::vector<std::string> held_secrets = {};   // see secrets_in_bundle()
+  std::set<std::string> needed_variables = {};  // the scenario has only references to their values
 };
 
 // Blocks. Writes the bundle to `path`. Throws ConfigError and OutputError.

@@ -121,6 +121,13 @@ PackedVariables variables_to_pack(const Scenario& scenario, const PackChoices& c
   return packed;
 }
 
+void leave_out_password_hashes(container::Census& census, const PackChoices& choices) {
+  for (const char* const path : {"/etc/shadow", "/etc/gshadow"}) {
+    const auto file = census.files.find(path);
+    if (file != census.files.end() && !is_named_by_user(path, choices)) file->second = {};
+  }
+}
+
 std::vector<std::string> screen_files(const container::Census& census, const std::string& project,
                                       const PackChoices& choices) {
   std::vector<std::string> outside;

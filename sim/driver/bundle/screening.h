@@ -23,6 +23,10 @@ struct PackedVariables {
 };
 PackedVariables variables_to_pack(const Scenario& scenario, const PackChoices& choices);
 
+// Marks the host's files of password hashes as absent, unless `choices` name them. Perl reads them
+// whenever it looks up a user as root, so a refusal would hinder many harmless bundles.
+void leave_out_password_hashes(container::Census& census, const PackChoices& choices);
+
 // Returns the files that are neither the project's, nor installed. Throws ConfigError if the bundle
 // would hold a key, an env file or a dot file of a home folder that `choices` do not name.
 std::vector<std::string> screen_files(const container::Census& census, const std::string& project,

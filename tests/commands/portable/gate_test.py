@@ -11,7 +11,7 @@ import subprocess
 import tarfile
 from pathlib import Path
 
-from machines import EXEC, FOUND, PASS, REFUSED, ROOT, Case, main
+from machines import EXEC, FOUND, PASS, REFUSED, ROOT, Case, in_namespace, main
 
 PLANTED = re.compile(rb"planted\d{3}")
 SCHEMAS = ["sim/run/scenario.proto", "sim/programs/plan/options.proto",
@@ -276,11 +276,25 @@ class Sources(GateCase):
         self.add_cargo_project({"DB_PASSWORD": password, "MODE": "quick"})
         file = self.hunt_in_suite("cargo", "test", "--lib", "--offline")
         self.assertNotIn("quick", file.read_text().split("scenario {")[1])
-        self.assertEqual(self.server.json(PASS, "pack", file)["held_secrets"], [])
+        packed = self.server.json(PASS, "pack", file)
+        self.assertEqual(packed["held_secrets"], [])
+        self.assertIn("DB_PASSWORD", packed["needed_variables"])
         self.assertEqual(self.leaks(), [])
         self.server.write(f"data/{password}", "")
         (held,) = self.server.json(PASS, "pack", file, "--include", "data")["held_secrets"]
         self.assertIn("names of files (DB_PASSWORD)", held)
+
+    def test_a_bundle_lacks_the_password_hashes_of_the_host(self):
+        self.tool("zstd")
+        self.server.write("shadow", f"root:{self.secret('a hash')}:1::::::\n")
+        self.server.prefix = in_namespace('mount --bind shadow /etc/shadow && exec "$@"')
+        self.server.seedbed(FOUND, *EXEC, "--seeds", "1", "--record", "out/a.repro", "--",
+                            "sh", "-c", "cat /etc/shadow >/dev/null 2>&1; exit 3")
+        self.assertTrue(self.server.json(PASS, "pack", "out/a.repro")["same_failure"])
+        self.assertEqual(self.leaks(), [])
+        self.server.seedbed(FOUND, "replay", "out/a.bundle")
+        self.server.seedbed(PASS, "pack", "out/a.repro", "--allow", "/etc/shadow")
+        self.assertEqual(self.leaks(), [("a hash", "a.bundle")])
 
     def test_a_header_of_declared_http_becomes_a_reference(self):
         self.server.write(".env", f"HEADER=X-Tenant: {self.secret('a header')}")

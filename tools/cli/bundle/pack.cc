@@ -26,6 +26,7 @@ void print_pack_report(const PackReport& report, const PackArguments& arguments,
                                       {"outside_files", report.outside_files},
                                       {"made_up_secrets", report.variables.made_up},
                                       {"held_secrets", secrets},
+                                      {"needed_variables", report.needed_variables},
                                       {"is_recorded_run", report.is_recorded_run},
                                       {"same_run", report.is_same_run},
                                       {"same_failure", report.is_same_failure}}));
@@ -44,6 +45,10 @@ void print_pack_report(const PackReport& report, const PackArguments& arguments,
                         count_text(report.variables.values.size(), "variable"),
                         report.variables.made_up.empty() ? "" : "; these secrets are made up: ",
                         join_with(report.variables.made_up, ", ")));
+  if (!report.needed_variables.empty())
+    page.item("needs",
+              "the scenario only names these variables, so a replay takes them from its shell: " +
+                  plain(join_with(report.needed_variables, ", ")));
   if (!report.outside_files.empty())
     page.item("outside", "it has these files from outside the project: " +
                              plain(join_with(report.outside_files, ", ")));
