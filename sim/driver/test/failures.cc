@@ -11,6 +11,7 @@
 
 #include "sim/core/check.h"
 #include "sim/core/join.h"
+#include "sim/driver/files/output_file.h"
 #include "sim/driver/load/settings.h"
 #include "sim/driver/outcome.h"
 #include "sim/report/text.h"
@@ -132,7 +133,7 @@ void keep_for_test(Reproducer reproducer, const CampaignFinding& finding, const 
     Cycle::keep(reproducer, path);
     test.reproducer = path.string();
   } catch (const std::runtime_error& error) {  // the finding must be reported in any case
-    test.has_lost_reproducer = true;
+    test.has_lost_reproducer = dynamic_cast<const OutputError*>(&error) != nullptr;
     test.message += fmt::format("\nThe reproducer was not kept: {}", error.what());
   }
 }

@@ -72,7 +72,7 @@ struct TestResult {
   std::string source_of_failing;      // "shrunk from seed 3"
   std::optional<uint64_t> seed;       // that repeats what `message` describes
   std::string reproducer;             // the kept file that shows the failure; may be empty
-  bool has_lost_reproducer = false;   // it could not be written
+  bool has_lost_reproducer = false;   // writing it failed, as on a full disk
   Diagnosis diagnosis;                // of the failing run
   std::vector<Gap> gaps;              // all of them, also those that are only warnings
   std::vector<std::string> warnings;
