@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <nlohmann/json.hpp>
 #include <string>
 #include <vector>
@@ -24,12 +25,14 @@ using nlohmann::json;
 struct Exception {
   const char* path;
   const char* reason;
+  const char* file_suffix = "";  // of the files for which it holds
 };
 // Two further differences hold for all fields, and outcome_of() removes them. --set also ends the
 // draws of its field. And a program that only --set names starts in the current folder.
 constexpr Exception kExceptions[] = {
     {"protocol", "it decides which options there are, so --set cannot change it"},
     {"directory", "in a file it counts from the file's folder, and in --set from the current one"},
+    {"clients", "below x-seedbed, this key lists the roles of clients", ".yaml"},
 };
 
 struct ScalarField {
@@ -46,8 +49,7 @@ void collect_scalars(const Descriptor& type, const std::string& prefix,
   for (int i = 0; i < type.field_count(); ++i) {
     const FieldDescriptor& field = *type.field(i);
     const std::string path = prefix + std::string(field.name());
-    const auto is_it = [&](const Exception& exception) { return path == exception.path; };
-    if (field.is_repeated() || std::ranges::any_of(kExceptions, is_it)) continue;
+    if (field.is_repeated()) continue;
     if (path == "options") {
       collect_scalars(*servers::wire::Options::descriptor(), "options.", fields);
     } else if (field.message_type() == nullptr || is_range(field)) {
@@ -128,6 +130,11 @@ TEST_P(EverySourceTest, EachScalarFieldMeansTheSameInTheFileAndInASetting) {
   const std::string unchanged = to_text(complete_draft(plain, {}).scenario);
   std::vector<ScalarField> fields;
   collect_scalars(*run::Scenario::descriptor(), "", fields);
+  std::erase_if(fields, [&](const ScalarField& field) {
+    return std::ranges::any_of(kExceptions, [&](const Exception& exception) {
+      return field.path == exception.path && GetParam().file.ends_with(exception.file_suffix);
+    });
+  });
   ASSERT_GT(fields.size(), 100U);
   size_t changes = 0;
   for (const ScalarField& field : fields) {
