@@ -23,14 +23,14 @@ constexpr size_t kBufferBytes = 1 << 18;
 // A signal handler can only find what is static. Of several files, the last to be begun.
 constinit const char* unfinished_file = nullptr;
 
-bool is_special(const std::string& path) {
+}  // namespace
+
+bool is_stream_path(const std::string& path) {
   // These name an open descriptor, which may refer to an ordinary file.
   if (path == "/dev/stdout" || path == "/dev/stderr" || path.starts_with("/dev/fd/")) return true;
   struct stat info {};
   return stat(path.c_str(), &info) == 0 && !S_ISREG(info.st_mode);
 }
-
-}  // namespace
 
 void refuse_output(const std::string& message, int error) {
   if (shortage_behind(error) == Shortage::kSpace) throw OutputError(message);
@@ -56,7 +56,7 @@ void OutputAttempts::finish() const {
 
 OutputFile::OutputFile(std::string path, Content content)
     : path_(std::move(path)), content_(content) {
-  if (is_special(path_)) {
+  if (is_stream_path(path_)) {
     written_path_ = path_;
     file_ = open(path_.c_str(), O_WRONLY | O_APPEND | O_CLOEXEC);
   } else {

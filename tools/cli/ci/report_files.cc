@@ -38,6 +38,16 @@ std::vector<std::string> ReportArguments::paths() const {
   return given;
 }
 
+ReportArguments ReportArguments::take_streams() {
+  ReportArguments streams;
+  for (const auto member :
+       {&ReportArguments::junit, &ReportArguments::sarif, &ReportArguments::annotations}) {
+    std::optional<std::string>& path = this->*member;
+    if (path && is_stream_path(*path)) path.swap(streams.*member);
+  }
+  return streams;
+}
+
 void check_report_files(const ReportArguments& arguments) { check_report_paths(arguments.paths()); }
 
 void check_report_paths(const std::vector<std::string>& paths) {

@@ -25,6 +25,8 @@ struct ReportArguments {
   std::string_view first_given() const;
   // The paths that were given.
   std::vector<std::string> paths() const;
+  // Removes the paths that are streams, such as /dev/stdout, and returns them.
+  ReportArguments take_streams();
 };
 
 // Throws ConfigError if a file cannot be written, or if two options name the same file.

@@ -59,14 +59,18 @@ int HuntOutcome::publish(Hunt& hunt, const Context& context, CodeCoverage covera
     hunt.reports[{first.scenario, first.seed}] = report_of_finding(hunt, first, context);
   }
   OutputAttempts outputs;
-  if (has_files) {
+  const auto write_reports = [&](const ReportArguments& paths) {
+    if (paths.first_given().empty()) return true;
     Alerts alerts = alerts_of(hunt, arguments.pages, context);
     alerts.exit_code = exit_code_of(hunt);
-    outputs.attempt([&] {
-      write_report_files(arguments.reports, junit_xml(hunt, context), alerts, context.program);
-      for (const std::string& path : arguments.reports.paths())
-        hunt.files.push_back(shell_word(path));
-    });
+    return outputs.attempt(
+        [&] { write_report_files(paths, junit_xml(hunt, context), alerts, context.program); });
+  };
+  // The report names the files, so they come before it. A stream may be the report's own.
+  ReportArguments files = arguments.reports;
+  const ReportArguments streams = files.take_streams();
+  if (write_reports(files)) {
+    for (const std::string& path : files.paths()) hunt.files.push_back(shell_word(path));
   }
   outputs.attempt([&] { coverage.write_lcov(); });
   if (arguments.json) {
@@ -78,6 +82,7 @@ int HuntOutcome::publish(Hunt& hunt, const Context& context, CodeCoverage covera
     fmt::print("{}{}{}", hunt_text(hunt, arguments.details, context),
                arguments.extremes ? extremes_text(hunt) : "", coverage.text());
   }
+  write_reports(streams);
   if (arguments.html) outputs.attempt([&] { page_.write(hunt_page(hunt, context)); });
   if (arguments.record || is_guided(hunt)) record_findings(hunt, arguments, context);
   if (arguments.pages) write_pages_of_findings(hunt, context);
