@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 
@@ -62,11 +63,12 @@ bool is_in_first_start(const Machine& server) {
 
 // Without a health check, nothing tells when a server has started. So its first start lasts until
 // it could be asked to store something: by another node, by a set-up command, or after the set-up.
-void end_first_start_before_requests(Machine& server, ContactWatch& watch) {
+void end_first_start_before_requests(Machine& server, const std::shared_ptr<ContactWatch>& watch) {
   if (!is_setting_up(server)) return end_first_start(server);
   Env& env = server.env();
-  env.spawn("first request", [&server, &watch] {
-    while (!watch.addressed.contains(server.env().self())) watch.node_was_addressed.wait();
+  // The fiber keeps the watch alive, because a run releases its views before it ends its fibers.
+  env.spawn("first request", [&server, watch] {
+    while (!watch->addressed.contains(server.env().self())) watch->node_was_addressed.wait();
     end_first_start(server);
   });
   env.spawn("end of set-up", [&server] {
@@ -86,7 +88,7 @@ void protect_first_start(Machine& server) {
   if (file_system->protect_first_starts()) forget_setup_on_disk(server);
   if (has_health_check(server) || !file_system->is_in_first_start()) return;
   file_system->note_contact();  // the server may have started long ago, so a crash keeps its files
-  end_first_start_before_requests(server, *watch);
+  end_first_start_before_requests(server, watch);
 }
 
 void end_first_start(Machine& server) {
