@@ -43,7 +43,8 @@ struct ProgramRules {
   // --- Limits and checks ---
   bool limits_output = false;  // short log lines have a least cost, and endless printing is a flood
   bool reports_certificates = false;
-  bool looks_again = false;  // at a final state that may only be late
+  bool judges_http_replies = false;  // a refusal has no effect; the trial learns the usual shapes
+  bool looks_again = false;          // at a final state that may only be late
 
   // --- Containers ---
   bool has_mount_points = false;  // they are listed and busy, and no rename crosses them
@@ -120,6 +121,7 @@ inline constexpr ProgramRules kFourthRules = [] {
   rules.has_tmpfs_of_docker = true;
   rules.ignores_as_docker = true;
   rules.protects_each_first_start = true;
+  rules.judges_http_replies = true;
   rules.has_defaults_of_system = true;
   return rules;
 }();

@@ -2,7 +2,8 @@
 
 Invariants:
 1. A write is sent twice only if the declaration calls it idempotent.
-2. A write is recorded as failed only if none of its requests has left the client.
+2. A write is recorded as failed only if none of its requests has left the client, or if only one
+   has, and the service has refused it.
 3. A final turn reads every key and every item of its own. If it cannot, the run does not pass.
 """
 
@@ -16,13 +17,16 @@ import time
 from collections import Counter
 
 import seedbed
+from seedbed_http_client import NotSent, Unanswered
 from seedbed_http_request import Mistake, Values, text_of
-from seedbed_http_session import LONG_TIMEOUT_FACTOR, Declaration, NotSent, Session, Unanswered
+from seedbed_http_session import LONG_TIMEOUT_FACTOR, Declaration, Session
 from seedbed_http_setup import identity, shared_facts, sum_of
 
 _SEEDBED_WRAPPER = True
 ALL_KEYS_READ = "every key can be read after the faults"
 MAX_ATTEMPTS = 3
+MAX_ROUNDING = 1e-3  # of a count in floating point, in its units
+TIMEOUTS = (408, 499)  # these statuses of the 400s do not say that the service did nothing
 REPEATED_SHARE = 0.15  # of the idempotent writes that got an answer; as many are sent twice at once
 
 
@@ -98,9 +102,18 @@ class Client:
         found = session.read(request, {**values, **(self.items.get(key) or self.facts.keys[key])})
         if found is None and not self.facts.omits_empty:
             raise session.last_reply.error("the path selects nothing")
+        is_unusual = key not in self.items and session.ending not in self.facts.endings
+        if is_unusual and self.declaration.judges_replies:
+            raise session.last_reply.error(f"no list of the trial ended with {session.ending}")
         found, initial = found or [], self.facts.initial.get(key, [])
         if self.declaration.model == "counter":
-            return sum_of(found, session.last_reply) - sum_of(initial, session.last_reply)
+            change = sum_of(found, session.last_reply) - sum_of(initial, session.last_reply)
+            units = change / self.facts.unit
+            if abs(units - round(units)) > MAX_ROUNDING and self.declaration.judges_replies:
+                raise session.last_reply.error(
+                    f"the count has changed by {change}, and in the trial by {self.facts.unit} "
+                    "for each 1 that was written")
+            return round(units)
         texts = Counter(map(text_of, found))
         for old in initial:
             del texts[text_of(old)]
@@ -123,14 +136,16 @@ class Client:
             if is_register:
                 recorded = self.node.invoke("write", value, key)
                 outcomes += self.attempt(values, copies=1)
-                self.conclude(recorded, outcomes[-1:])
+                self.conclude(recorded, outcomes[-1:], self.is_refused(outcomes))
             else:
                 has_twin = may_repeat and random.random() < REPEATED_SHARE
                 outcomes += self.attempt(values, copies=2 if has_twin else 1)
+            if self.is_refused(outcomes):
+                break
             if answers_in(outcomes) and random.random() >= REPEATED_SHARE:
                 break
         for recorded in adds:
-            self.conclude(recorded, outcomes)
+            self.conclude(recorded, outcomes, self.is_refused(outcomes))
         if answers := answers_in(outcomes):
             self.last_written = keys[0]
             if declaration.read_item:
@@ -155,7 +170,7 @@ class Client:
         for session, sent in pending:
             try:
                 reply = session.receive(*sent)
-                if reply.redirection() != self.facts.redirection:
+                if not self.facts.acknowledges(reply):
                     session.forget_login()
                     raise reply.error("no success")
                 outcomes.append(session.selected(request, values, reply))
@@ -163,11 +178,19 @@ class Client:
                 outcomes.append(error)
         return outcomes
 
-    def conclude(self, recorded: seedbed.Operation, outcomes: list[Values | Unanswered]) -> None:
+    def is_refused(self, outcomes: list[Values | Unanswered]) -> bool:
+        """Of several copies, the service may refuse one because another has taken effect."""
+        sent = [outcome for outcome in outcomes if not isinstance(outcome, NotSent)]
+        status = sent[0].status if len(sent) == 1 and isinstance(sent[0], Unanswered) else 0
+        is_unknown = status in TIMEOUTS or str(status) in self.declaration.all("unknown_status")
+        return self.declaration.judges_replies and status // 100 == 4 and not is_unknown
+
+    def conclude(self, recorded: seedbed.Operation, outcomes: list[Values | Unanswered],
+                 is_refused: bool) -> None:
         self.error = "" if answers_in(outcomes) else " ".join(str(outcomes[-1]).split())
         if not self.error:
             recorded.ok()
-        elif all(isinstance(outcome, NotSent) for outcome in outcomes):
+        elif is_refused or all(isinstance(outcome, NotSent) for outcome in outcomes):
             recorded.fail(self.error)
         else:
             recorded.unknown(self.error)

@@ -8,32 +8,25 @@ from __future__ import annotations
 
 import contextlib
 import http.client
-import json
-import re
 from collections.abc import Mapping
 from urllib.parse import urljoin
 
+from seedbed_http_client import (
+    SEE_OTHER,
+    SHOWN_CHARACTERS,
+    Cookies,
+    NotSent,
+    Reply,
+    Unanswered,
+    connect,
+    text_of_header,
+)
 from seedbed_http_request import Mistake, Request, Values, fill, json_path, local_part, names_in
 
-MAX_BODY_BYTES = 16 << 20
 MAX_PAGES = 1000
 MAX_PASSES = 3
-SHOWN_CHARACTERS = 160
 LONG_TIMEOUT_FACTOR = 5  # for logins, which hash passwords, and for the final reads
 ABSENT = (404, 410)
-SEE_OTHER = (302, 303)
-
-
-class Unanswered(Exception):
-    """A request has no usable answer, so its effect is unknown."""
-
-
-class NotSent(Unanswered):
-    """The request has not left the client."""
-
-
-class Misfit(Unanswered):
-    """The service has answered, but not as the declaration says."""
 
 
 class Declaration:
@@ -50,6 +43,8 @@ class Declaration:
         self.read, self.read_item = (next(iter(self.requests(name)), None)
                                      for name in ("read", "read_item"))
         self.timeout = int(self.one("timeout_ms")) / 1000
+        # False in the reproducers of release 0.6.0, whose verdicts must stay.
+        self.judges_replies = bool(self.one("judges_replies"))
 
     def all(self, field: str) -> list[str]:
         return [value for name, _, value in self._fields if name == field]
@@ -61,33 +56,13 @@ class Declaration:
         return [Request(text, self._content_type) for text in self.all(field)]
 
 
-class Reply:
-    def __init__(self, request: str, response: http.client.HTTPResponse) -> None:
-        self.request, self.status, self.headers = request, response.status, response.headers
-        has_length = response.length is not None or response.chunked
-        body = response.read(MAX_BODY_BYTES)
-        if response.length or len(body) == MAX_BODY_BYTES:
-            raise OSError(f"the reply is incomplete after {len(body)} bytes")
-        self.text = body.decode("utf-8-sig", errors="replace")
-        try:
-            self.document, self.is_json = json.loads(self.text), True
-        except (ValueError, RecursionError):
-            self.document, self.is_json = self.text.strip(), False
-        self.may_be_cut = not has_length and not self.is_json
+class Page:
+    """What one reply to a read holds."""
 
-    def error(self, why: str) -> Unanswered:
-        shown = " ".join(f"{self.headers.get('Location', '')} {self.text[:2000]}".split())
-        kind = Unanswered if self.status >= 500 or self.status in (408, 429) else Misfit
-        return kind(f"{why}\n{self.request}\n=> {self.status} {shown[:SHOWN_CHARACTERS]}")
-
-    def require_success(self, *other_statuses: int) -> None:
-        if self.status // 100 != 2 and self.status not in other_statuses:
-            raise self.error("no success")
-
-    def redirection(self) -> str:
-        """Where the reply leads, without ids; empty if it is no redirect."""
-        place = re.sub(r"[\w-]*\d[\w-]*", "", self.headers.get("Location", ""))
-        return f"{self.status} {place}" if self.status in SEE_OTHER else ""
+    def __init__(self, values: list[object] | None, rows: int = 0, shape: str = "") -> None:
+        self.values = values  # None if the reply lacks the member that the path names
+        self.rows = rows  # also those without a value
+        self.shape = shape  # how it says "nothing", unless with an empty list: "status 404"
 
 
 class Session:
@@ -97,10 +72,13 @@ class Session:
 
     def __init__(self, declaration: Declaration, address: str) -> None:
         self._declaration, self._address = declaration, address
-        self.cookies: dict[str, str] = {}
+        self.cookies = Cookies()
         self._is_logged_in = False
         self.values: dict[str, object] = {}  # that the set-up and the login have selected
         self.timeout = declaration.timeout
+        # Of the latest read:
+        self.pages = 0
+        self.ending = ""  # such as "status 404 on a later page"; empty if it ended as a list does
 
     def log_in(self, identity: Values) -> None:
         if self._is_logged_in:
@@ -123,34 +101,32 @@ class Session:
         return self.receive(*self.send(request, values, target))
 
     def send(self, request: Request, values: Values,
-             target: str = "") -> tuple[http.client.HTTPConnection, str]:
+             target: str = "") -> tuple[http.client.HTTPConnection, str, str]:
         """Returns the arguments of receive()."""
-        values = {**self.values, **values}
+        declaration, values = self._declaration, {**self.values, **values}
         target, body = target or request.target(values), request.body(values)
         shown = " ".join(f"{request.method} {target} {body}".split())[:SHOWN_CHARACTERS]
-        connection = self._connection()
-        failure: type[Unanswered] = NotSent
+        headers = self._headers(request, values, target)
+        tls_name = declaration.one("tls") and declaration.one("host").partition(":")[0]
         try:
-            connection.connect()
-            failure = Unanswered
-            connection.request(request.method, target, body.encode() or None,
-                               self._headers(request, values))
+            connection = connect(self._address, int(declaration.one("port")), self.timeout,
+                                 tls_name)
+        except OSError as error:
+            raise NotSent(f"{error}\n{shown}") from None
+        try:
+            connection.request(request.method, target, body.encode() or None, headers)
         except (OSError, ValueError) as error:  # the latter for a line break in a header
             connection.close()
-            raise failure(f"{error}\n{shown}") from None
-        return connection, shown
+            raise Unanswered(f"{error}\n{shown}") from None
+        return connection, target, shown
 
-    def receive(self, connection: http.client.HTTPConnection, shown: str) -> Reply:
+    def receive(self, connection: http.client.HTTPConnection, target: str, shown: str) -> Reply:
         try:
             with contextlib.closing(connection), connection.getresponse() as response:
                 reply = self.last_reply = Reply(shown, response)
         except (OSError, http.client.HTTPException) as error:
             raise Unanswered(f"{error}\n{shown}") from None
-        for line in reply.headers.get_all("Set-Cookie", []):
-            name, _, value = line.partition(";")[0].strip().partition("=")
-            self.cookies[name] = value
-            if not value or re.search(r";\s*max-age=(0|-)", line, re.IGNORECASE):
-                del self.cookies[name]
+        self.cookies.receive(target, response)
         if reply.status in (401, 403):
             self.forget_login()
         return reply
@@ -184,76 +160,84 @@ class Session:
         counts_pages = bool(request.names & {"page", "page0", "offset"})
         if counts_pages and any("[?" in path for path in request.selections.values()):
             raise Mistake("a filter hides where numbered pages end: filter in the request instead")
-        for page in range(MAX_PAGES):
-            place = {"page": page + 1, "page0": page, "offset": len(items), "cursor": following}
+        offset = 0
+        for number in range(MAX_PAGES):
+            place = {"page": number + 1, "page0": number, "offset": offset, "cursor": following}
             target = ""
             if following and "cursor" not in request.names:
                 target = local_part(urljoin(request.target({**self.values, **values, **place}),
                                             str(following)))
             reply = self.ask(request, {**place, **values}, target)
-            found = self._values_in(request, values, reply)
-            if found is None and page == 0:
+            page = self._page_in(request, values, reply)
+            self.pages = number + 1
+            self.ending = page.shape and page.shape + (" on a later page" if number else "")
+            if page.values is None and number == 0:
                 return None, True
+            is_snapshot = number == 0 and not reply.may_be_cut
             # Some services repeat their last page. Amounts may also repeat by chance.
-            content = reply.text if self._declaration.model == "counter" else found
-            if counts_pages and (not found or content == previous):
-                return items, page == 0 and not reply.may_be_cut
-            items += found or []
-            previous = content
-            if not counts_pages and not (following := self._next_page(request, values, reply)):
-                return items, page == 0 and not reply.may_be_cut
+            content = page.values if page.values and self._declaration.model != "counter" \
+                else reply.text
+            if counts_pages and (not page.rows or content == previous):
+                return items, is_snapshot
+            items += page.values or []
+            offset, previous = offset + page.rows, content
+            if not counts_pages:
+                current, following = following, self._next_page(request, values, reply)
+                if not following or (following == current and not page.rows):
+                    return items, is_snapshot
         raise self.last_reply.error(f"the list has more than {MAX_PAGES} pages")
 
-    def _values_in(self, request: Request, values: Values, reply: Reply) -> list[object] | None:
+    def _page_in(self, request: Request, values: Values, reply: Reply) -> Page:
         if reply.redirection():
             self.forget_login()
         reply.require_success(*ABSENT)
         if reply.status in (*ABSENT, 204):
-            return []
+            return Page([], shape=f"status {reply.status}")
         if not request.selections and not reply.is_json:
-            return [line.strip() for line in reply.text.splitlines() if line.strip()]
-        found = self._select(next(iter(request.selections.values()), "$"), values, reply)
-        return found and [item for one in found
-                          for item in (one if isinstance(one, list) else [one]) if item is not None]
+            lines: list[object] = [line.strip() for line in reply.text.splitlines() if line.strip()]
+            return Page(lines, len(lines))
+        source = next(iter(request.selections.values()), "$")
+        found = self._select(source, values, reply)
+        rows = 0
+        if source.startswith("$"):
+            rows = json_path(source, {**self.values, **values}).count_rows(reply.document)
+        if found is None:
+            return Page(None, rows, "a reply without that member")
+        if found == [None] and not rows:
+            return Page([], shape="null")
+        items = [item for one in found for item in (one if isinstance(one, list) else [one])]
+        return Page([item for item in items if item is not None], max(rows, len(items)))
 
     def _next_page(self, request: Request, values: Values, reply: Reply) -> object:
         if request is not self._declaration.read or reply.status in (*ABSENT, 204):
             return ""
-        if source := self._declaration.one("next"):
-            return (self._select(source, values, reply) or [""])[0]
-        links = ",".join(reply.headers.get_all("Link", []))
-        link = re.search(r'<([^>]*)>[^<]*\brel="?next\b', links)
-        return link[1] if link else ""
+        if self._declaration.one("next"):
+            return (self.next_in(reply, values) or [""])[0]
+        return reply.link("next")
+
+    def next_in(self, reply: Reply, values: Values) -> list[object] | None:
+        """What the declaration's `next` selects; None if the reply lacks that member."""
+        return self._select(self._declaration.one("next"), values, reply)
 
     def _select(self, source: str, values: Values, reply: Reply) -> list[object] | None:
         kind, _, name = source.partition(":")
         if kind in ("header", "cookie"):
-            value = reply.headers.get(name) if kind == "header" else self.cookies.get(name)
-            return None if value is None else [value]
+            value = reply.headers.get(name) if kind == "header" else self.cookies.value(name)
+            return None if value is None else [text_of_header(value) if kind == "header" else value]
         path = json_path(source, {**self.values, **values})
         if not reply.is_json and source != "$":
             raise reply.error("the reply is not JSON")
         return path.select(reply.document)
 
-    def _connection(self) -> http.client.HTTPConnection:
-        port = int(self._declaration.one("port"))
-        if not self._declaration.one("tls"):
-            return http.client.HTTPConnection(self._address, port, self.timeout)
-        import ssl
-
-        context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-        context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
-        return http.client.HTTPSConnection(self._address, port, timeout=self.timeout,
-                                           context=context)
-
-    def _headers(self, request: Request, values: Values) -> dict[str, bytes]:
+    def _headers(self, request: Request, values: Values, target: str) -> dict[str, bytes]:
         headers = {"Host": self._declaration.one("host"), "User-Agent": "seedbed",
-                   "Accept": "application/json, */*;q=0.5", "Content-Type": request.content_type,
-                   "Cookie": "; ".join(map("=".join, self.cookies.items()))}
+                   "Accept": "application/json, */*;q=0.5", "Content-Type": request.content_type}
         for name, template in self._declaration.headers.items():
             if unknown := names_in(template) - values.keys():
                 if request is self._declaration.write:
                     raise Mistake(f"no request selects {{{min(unknown)}}} for the header {name}")
             else:
                 headers[name] = fill(template, values)
-        return {name: value.encode() for name, value in headers.items() if value}
+        encoded = {"Cookie": self.cookies.header(target)}
+        encoded |= {name: value.encode() for name, value in headers.items()}
+        return {name: value for name, value in encoded.items() if value}

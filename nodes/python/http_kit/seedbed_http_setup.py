@@ -12,13 +12,15 @@ import itertools
 import json
 import os
 import random
+import re
 import socket
 import time
 from collections.abc import Callable
 from functools import partial
 
+from seedbed_http_client import Misfit, Reply, Unanswered
 from seedbed_http_request import Mistake, Request, Values, text_of
-from seedbed_http_session import ABSENT, Declaration, Misfit, Reply, Session, Unanswered
+from seedbed_http_session import ABSENT, Declaration, Session
 
 TYPE_CHECKING = False  # importing `typing` would cost each start several milliseconds
 if TYPE_CHECKING:
@@ -30,6 +32,9 @@ if TYPE_CHECKING:
 
 TRIAL_KEY = "trial1"
 PATIENCE_SECONDS = 60
+PAUSES_FOR_STALE_READS = (0, 1, 4, PATIENCE_SECONDS / 4, PATIENCE_SECONDS / 2)
+WRITES_FOR_SECOND_PAGE = (4, 8, 16, 32, 64, 128)  # the trial reads after each of these numbers
+UNIT_DIGITS = 9  # after the point; further ones are errors of floating point
 FACTS_PORT = 7357
 FACTS_FILE = "/tmp/seedbed_http_facts"  # outside of the data directory, so it outlives a crash
 
@@ -39,8 +44,35 @@ class Facts:
         self.values: dict[str, object] = {}  # that `setup` has selected
         self.keys: dict[str, dict[str, object]] = {}  # each with the values of its placeholders
         self.initial: dict[str, list[object]] = {}  # what each key holds after the set-up
-        self.redirection = ""  # that acknowledges a write
+        self.redirection: list[str | None] = []  # that acknowledges a write; see parts_of()
         self.omits_empty = False  # a reply lacks the selected member while there is no value
+        self.endings = [""]  # the values of Session.ending with which a whole list has ended
+        self.unit: float = 1  # by which a write of 1 changes a count; negative if the count falls
+
+    def acknowledges(self, reply: Reply) -> bool:
+        """False if the reply leads elsewhere than those of the trial did."""
+        parts = parts_of(reply.redirection())
+        return parts[:1] == self.redirection[:1] and len(parts) == len(self.redirection) and all(
+            usual is None or _without_ids(usual) == _without_ids(part)
+            for usual, part in zip(self.redirection, parts))
+
+
+def parts_of(redirection: str) -> list[str]:
+    """The status, and then the words of the place with their separators."""
+    return re.split(r"([ /?&=#])", redirection) if redirection else []
+
+
+def _without_ids(part: str) -> str:
+    return re.sub(r"[\w-]*\d[\w-]*", "", part)
+
+
+def common_redirection(first: str, second: str) -> list[str | None]:
+    """The parts of `second`. None stands for an id that has no digit, such as a slug."""
+    earlier, parts = parts_of(first), parts_of(second)
+    if len(earlier) != len(parts):
+        return [*parts]
+    return [part if _without_ids(part) == _without_ids(other) else None
+            for other, part in zip(earlier, parts)]
 
 
 def identity(unique: str) -> dict[str, object]:
@@ -50,11 +82,13 @@ def identity(unique: str) -> dict[str, object]:
             "uuid": f"{digits[:8]}-{digits[8:12]}-4{digits[12:15]}-8{digits[15:18]}-{digits[18:]}"}
 
 
-def sum_of(found: list[object], reply: Reply) -> int:
+def sum_of(found: list[object], reply: Reply) -> float:
     try:
-        return sum(one if isinstance(one, int) else round(float(text_of(one))) for one in found)
+        total = sum(one if isinstance(one, int) else float(text_of(one)) for one in found)
+        round(total)  # refuses infinity and NaN
     except (ValueError, OverflowError):
         raise reply.error("the result is no number") from None
+    return total
 
 
 def patiently(attempt: Callable[[], T]) -> T:
@@ -89,6 +123,7 @@ class Preparation:
         if declaration.read:
             for key, values in facts.keys.items():
                 facts.initial[key] = self._read(declaration.read, values) or []
+                self._learn_ending()
         return facts
 
     def _new_session(self) -> Session:
@@ -122,13 +157,24 @@ class Preparation:
         declaration = self._declaration
         before = self._read(declaration.read, values) if declaration.read else []
         self._facts.omits_empty = before is None
+        self._learn_ending()
+        redirections, changes = [], set()
         for _ in range(2):  # the second one shows a conflict with the first
             written = patiently(partial(self._send, declaration.write, values))
-            self._facts.redirection = self._session.last_reply.redirection()
+            redirections.append(self._session.last_reply.redirection())
+            self._facts.redirection = common_redirection(redirections[0], redirections[-1])
             if declaration.read_item:
                 self._await_write(declaration.read_item, written, [])
             if declaration.read:
-                before = self._await_write(declaration.read, written, before or [])
+                earlier = before or []
+                before = self._await_write(declaration.read, written, earlier)
+                if declaration.model == "counter":
+                    reply = self._session.last_reply
+                    changes.add(round(sum_of(before, reply) - sum_of(earlier, reply), UNIT_DIGITS))
+        if declaration.judges_replies and len(changes) == 1:
+            self._facts.unit = changes.pop() or 1
+        if declaration.judges_replies and declaration.read and declaration.one("next"):
+            self._reach_second_page(declaration.read, values)
         request = declaration.read or declaration.read_item
         assert request is not None
         if self._session.cookies and self._read(request, written):
@@ -136,16 +182,51 @@ class Preparation:
             if not self._read(request, written) and not declaration.one("eventual"):
                 raise self._session.last_reply.error("a second session does not see the writes")
 
+    def _learn_ending(self) -> None:
+        """Call it after a read that has returned the whole list."""
+        self._facts.endings.append(self._session.ending)
+
+    def _reach_second_page(self, request: Request, values: Values) -> None:
+        """Otherwise a mistake in `next` would show only in the run, as lost writes."""
+        written: list[object] = []
+        for count in WRITES_FOR_SECOND_PAGE if self._declaration.model.endswith("set") else ():
+            while len(written) < count:
+                sent = patiently(partial(self._send, self._declaration.write, values))
+                written.append(sent["value"])
+            lacking = self._await_values(request, values, written)
+            session, reply = self._session, self._session.last_reply
+            if not lacking:
+                self._learn_ending()
+            elif session.ending:
+                raise reply.error(f"the list lacks {lacking[0]}, and ends with {session.ending}")
+            elif session.pages == 1 and session.next_in(reply, values) is None:
+                raise reply.error(f"the list lacks {lacking[0]}, and no reply has the member "
+                                  f"{self._declaration.one('next')} of `next`")
+            if lacking or session.pages > 1:
+                return
+
+    def _await_values(self, request: Request, values: Values,
+                      written: list[object]) -> list[object]:
+        """Returns those of `written` that the read still lacks."""
+        for pause in PAUSES_FOR_STALE_READS:
+            time.sleep(pause)
+            found = self._read(request, values) or []
+            if not (lacking := [value for value in written if value not in found]):
+                break
+        return lacking
+
     def _await_write(self, request: Request, written: Values, before: list[object]) -> list[object]:
         """A readable reply that merely lacks the write is left to the model."""
         is_counter = self._declaration.model == "counter"
-        for pause in 0, 1, 4, PATIENCE_SECONDS / 4, PATIENCE_SECONDS / 2:
+        for pause in PAUSES_FOR_STALE_READS:
             time.sleep(pause)
             found, reply = self._read(request, written), self._session.last_reply
             if found and len(found) > 1 and self._declaration.model == "register":
                 raise reply.error("the read of a register selects several values")
             if found and (sum_of(found, reply) != sum_of(before, reply) if is_counter
                           else written["value"] in found):
+                if request is self._declaration.read:
+                    self._learn_ending()
                 return found
         is_elsewhere = not is_counter and text_of(written["value"]) in reply.text
         if found != before or is_elsewhere or reply.status in ABSENT or self._facts.redirection:

@@ -30,13 +30,24 @@ class JsonPath:
             position = match.end()
 
     def select(self, document: object) -> list[object] | None:
-        """None if a member that the path names exists nowhere, which differs from an empty list."""
+        """None if a member or a list that the path names exists nowhere. That differs from an
+        empty list."""
+        return self._select(document, self._steps)
+
+    def count_rows(self, document: object) -> int:
+        """The elements at the last `*`, also those that lack what the rest of the path names."""
+        ends = [end for end, step in enumerate(self._steps, 1) if step.member is None]
+        return len(self._select(document, self._steps[:ends[-1]]) or []) if ends else 0
+
+    @staticmethod
+    def _select(document: object, steps: list[_Step]) -> list[object] | None:
         nodes = [document]
-        for step in self._steps:
+        for step in steps:
             if step.is_deep:
                 nodes = [inner for node in nodes for inner in _with_descendants(node)]
             found = [child for node in nodes for child in step.children_of(node)]
-            if nodes and not found and isinstance(step.member, str) and not step.is_deep:
+            is_lacking = isinstance(step.member, str) or all(node is None for node in nodes)
+            if nodes and not found and is_lacking and not step.is_deep:
                 return None
             nodes = found
         return nodes

@@ -54,6 +54,9 @@ void check_http_operations(const HttpOperations& http) {
         "say `idempotent: true` if a client may send the same write again, as after a timeout, and "
         "otherwise `idempotent: false`");
   }
+  if (std::ranges::any_of(http.unknown_status(), [](uint32_t one) { return one / 100 != 4; }))
+    throw ConfigError(
+        "an `unknown_status` is one of 400 to 499, since all others are unknown anyway");
   for (const std::string& line : http.header()) {
     if (line.find(':') == std::string::npos)
       throw ConfigError("a `header` has the form 'Name: value'");
@@ -74,7 +77,8 @@ void complete_http_kit(servers::wire::Kit& kit, run::Scenario& data) {
   if (http.eventual() && history.consistency().empty()) history.set_consistency("eventual");
 }
 
-void pass_http_operations(const servers::wire::Kit& kit, int patience_ms, run::Role& clients) {
+void pass_http_operations(const servers::wire::Kit& kit, int patience_ms, const ProgramRules& rules,
+                          run::Role& clients) {
   const auto pass = [&](const char* field, const std::string& value) {
     if (value.empty()) return;
     clients.add_env(without_placeholders(
@@ -99,6 +103,9 @@ void pass_http_operations(const servers::wire::Kit& kit, int patience_ms, run::R
   for (const std::string& request : http.login()) pass("login", request);
   for (const std::string& request : http.create()) pass("create", request);
   for (const std::string& line : http.header()) pass("header", line);
+  for (const uint32_t status : http.unknown_status())
+    pass("unknown_status", std::to_string(status));
+  pass("judges_replies", rules.judges_http_replies ? "true" : "");
 }
 
 }  // namespace seedbed::programs

@@ -13,6 +13,7 @@
 #include "sim/core/join.h"
 #include "sim/programs/plan/http_kit.h"
 #include "sim/programs/plan/program_plan.h"
+#include "sim/programs/plan/rules_of.h"
 #include "sim/run/roles/kit_role.h"
 #include "sim/run/roles/program_roles.h"
 #include "sim/run/suggest.h"
@@ -64,7 +65,8 @@ class KitExpansion {
     if (kit_.has_http()) {
       role.set_command(fmt::format("{} -S /proc/seedbed/seedbed_http.py", python()));
       role.set_ends_setup(true);
-      return pass_http_operations(kit_, data_.limits().progress_ms(), role);
+      return pass_http_operations(kit_, data_.limits().progress_ms(),
+                                  rules_of(options_.supervision()), role);
     }
     role.set_command(fmt::format(
         "{} -S /proc/seedbed/seedbed_kit.py workload={} role={} timeout_ms={} patience_ms={} "

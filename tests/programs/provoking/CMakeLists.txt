@@ -3,6 +3,9 @@ seedbed_python_suites(Http http_test.py
   QUICK Notation Mistakes.test_a_malformed Bugs.test_a_repeated_write
   SLOW Mistakes Features
   FULL Bugs)
+seedbed_python_suites(Http dialects_test.py
+  QUICK Links
+  SLOW Dialects Counts)
 seedbed_python_suites(Provoking faults_test.py
   SLOW DefaultFaults AimedCuts Situations Traffic
   FULL DefaultFaults.test_some_partitions)
