@@ -88,10 +88,11 @@ std::vector<const RecordedOperation*> binding_operations(const HistoryPart& part
   return operations;
 }
 
-std::optional<SetItems> items_of(const RecordsView& run, const HistoryPart& part) {
+std::optional<SetItems> items_of(const RecordsView& run, const HistoryPart& part,
+                                 SetItems::ParsedReads* parsed = nullptr) {
   const std::string& model = part.settings.model();
   if ((!model.empty() && model != "set") || part.settings.has_initial()) return std::nullopt;
-  return SetItems::of(run, part.operations);
+  return SetItems::of(run, part.operations, parsed);
 }
 
 // A new item could make the system deliver an old one, so such final turns are not repeated.
@@ -434,7 +435,7 @@ class AllModelsCheck final : public RecordsCheck {
     return check.result().status == CheckStatus::kViolation;
   }
 
-  bool awaits_items(const HistoryPart& part, NodeId client) const {
+  bool awaits_items(const HistoryPart& part, NodeId client) {
     if (adds_in_final_turns(part)) return false;
     if (is_job_queue(part) || is_eventual_value(part)) {
       ModelCheck check(run().setup(), part);
@@ -442,7 +443,7 @@ class AllModelsCheck final : public RecordsCheck {
       return is_job_queue(part) ? check.awaits_job()
                                 : check.result().status == CheckStatus::kViolation;
     }
-    const std::optional<SetItems> items = items_of(run(), part);
+    const std::optional<SetItems> items = items_of(run(), part, &parsed_reads_);
     if (!items || !items->lacks_items(client)) return false;
     const std::optional<ItemAnomaly> worst = items->worst_anomaly(SetItems::LastReads::kFinal);
     return !worst || worst->kind >= ItemAnomaly::Kind::kLost;  // duplicates are final
@@ -464,6 +465,7 @@ class AllModelsCheck final : public RecordsCheck {
   }
 
   std::shared_ptr<RepeatedRequests> requests_;
+  SetItems::ParsedReads parsed_reads_;  // clients ask about them at each look
   std::vector<CheckResult> results_;
   std::vector<std::pair<std::string, uint64_t>> goals_;
 };

@@ -33,6 +33,15 @@ double roundest_between(double low, double high) {
          unit;
 }
 
+// Null unless the result is a list.
+std::shared_ptr<const SetItems::ItemCounts> items_in_result(const RecordedOperation& read) {
+  const Json list = value_from(read.result.value_or(""));
+  if (!list.is_array()) return nullptr;
+  auto counts = std::make_shared<SetItems::ItemCounts>();
+  for (const Json& item : list) ++(*counts)[text_of(item)];
+  return counts;
+}
+
 void keep_worse(std::optional<ItemAnomaly>& worst, std::optional<ItemAnomaly> other) {
   if (other && (!worst || other->kind < worst->kind)) worst = std::move(other);
 }
@@ -40,7 +49,8 @@ void keep_worse(std::optional<ItemAnomaly>& worst, std::optional<ItemAnomaly> ot
 }  // namespace
 
 std::optional<SetItems> SetItems::of(const RecordsView& run,
-                                     const std::vector<const RecordedOperation*>& operations) {
+                                     const std::vector<const RecordedOperation*>& operations,
+                                     ParsedReads* parsed) {
   SetItems items(run);
   for (const RecordedOperation* operation : operations) {
     if (operation->function == "add") {
@@ -50,10 +60,11 @@ std::optional<SetItems> SetItems::of(const RecordsView& run,
     }
     if (operation->function != "read") return std::nullopt;
     if (operation->outcome != Outcome::kOk) continue;
-    const Json list = value_from(operation->result.value_or(""));
-    if (!list.is_array()) return std::nullopt;
-    Read& read = items.sets_[operation->key].reads.emplace_back(Read{.operation = operation});
-    for (const Json& item : list) ++read.counts[text_of(item)];
+    std::shared_ptr<const ItemCounts> own;
+    auto& counts = parsed == nullptr ? own : (*parsed)[operation->ended->event];
+    if (counts == nullptr) counts = items_in_result(*operation);
+    if (counts == nullptr) return std::nullopt;
+    items.sets_[operation->key].reads.push_back({.operation = operation, .counts = counts});
   }
   return items;
 }
@@ -72,7 +83,7 @@ bool SetItems::lacks_items(NodeId client) const {
     for (const Read& read : set.reads) {
       if (read.operation->invoked.node != client || !is_of_last_look(*read.operation)) continue;
       for (const auto& [item, add] : set.adds) {
-        if (is_acknowledged_before(*add, *read.operation) && !read.counts.contains(item))
+        if (is_acknowledged_before(*add, *read.operation) && !read.counts->contains(item))
           return true;
       }
     }
@@ -101,7 +112,7 @@ std::optional<std::string> SetItems::unread_key() const {
 std::optional<ItemAnomaly> SetItems::surplus_in(const Set& set) const {
   for (const Read& read : set.reads) {
     const Fact& end = *read.operation->ended;
-    for (const auto& [item, count] : read.counts) {
+    for (const auto& [item, count] : *read.counts) {
       const auto add = set.adds.lower_bound(item);  // the one that was invoked first
       if (add == set.adds.end() || add->first != item || add->second->invoked.event > end.event) {
         return ItemAnomaly{
@@ -132,7 +143,7 @@ std::optional<ItemAnomaly> SetItems::missing_in(const Set& set, LastReads last_r
   for (const auto& [item, add] : set.adds) {
     if (last_reads == LastReads::kFinal && add->is_final) continue;
     const auto lacks_it = [&, &item = item, &add = add](const Read& read) {
-      return is_acknowledged_before(*add, *read.operation) && !read.counts.contains(item);
+      return is_acknowledged_before(*add, *read.operation) && !read.counts->contains(item);
     };
     const auto without = std::find_if(set.reads.rbegin(), set.reads.rend(), lacks_it);
     if (without == set.reads.rend()) continue;
@@ -153,7 +164,7 @@ ItemAnomaly SetItems::loss(const Set& set, const RecordedOperation& add, const R
   std::string message = fmt::format(
       "{} is lost: its add by {} had completed at {:.3f}s, and it is missing from {}", item,
       run_->name(add.invoked.node), seconds_into_run(*add.ended), words_for(*read.operation));
-  const auto has_it = [&](const Read& other) { return other.counts.contains(add.value); };
+  const auto has_it = [&](const Read& other) { return other.counts->contains(add.value); };
   if (const auto seen = std::find_if(set.reads.rbegin(), set.reads.rend(), has_it);
       seen != set.reads.rend())
     message += fmt::format(", although {} had it", words_for(*seen->operation));
@@ -185,7 +196,7 @@ std::string SetItems::with_missing_items(const Set& set, const Read& read) {
   constexpr size_t kMaxNamedItems = 5;
   std::vector<std::string> missing;
   for (const auto& [item, add] : set.adds) {
-    if (is_acknowledged_before(*add, *read.operation) && !read.counts.contains(item))
+    if (is_acknowledged_before(*add, *read.operation) && !read.counts->contains(item))
       missing.push_back(clean_name(item));
   }
   missing.erase(std::unique(missing.begin(), missing.end()), missing.end());

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -25,10 +26,15 @@ struct ItemAnomaly {
 
 class SetItems {
  public:
+  using ItemCounts = std::map<std::string, int>;
+  // The results of one run's reads, by the event that ended each.
+  using ParsedReads = std::map<EventIndex, std::shared_ptr<const ItemCounts>>;
+
   // Nothing unless all operations are adds, and reads that return lists. They must outlive the
-  // result.
+  // result. A caller that asks again during the run keeps `parsed`, so each read is parsed once.
   static std::optional<SetItems> of(const RecordsView& run,
-                                    const std::vector<const RecordedOperation*>& operations);
+                                    const std::vector<const RecordedOperation*>& operations,
+                                    ParsedReads* parsed = nullptr);
 
   // Which reads have the last word on a missing item.
   enum class LastReads {
@@ -46,7 +52,7 @@ class SetItems {
  private:
   struct Read {
     const RecordedOperation* operation = nullptr;
-    std::map<std::string, int> counts;  // by item
+    std::shared_ptr<const ItemCounts> counts;
   };
   struct Set {
     std::multimap<std::string, const RecordedOperation*> adds;  // by item; none has failed
