@@ -104,7 +104,8 @@ class Client:
             raise session.last_reply.error("the path selects nothing")
         is_unusual = key not in self.items and session.ending not in self.facts.endings
         if is_unusual and self.declaration.judges_replies:
-            raise session.last_reply.error(f"no list of the trial ended with {session.ending}")
+            raise session.last_reply.error(
+                f"the list ends with {session.ending}, which it never did before the faults")
         found, initial = found or [], self.facts.initial.get(key, [])
         if self.declaration.model == "counter":
             change = sum_of(found, session.last_reply) - sum_of(initial, session.last_reply)

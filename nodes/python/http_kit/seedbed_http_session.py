@@ -27,6 +27,8 @@ MAX_PAGES = 1000
 MAX_PASSES = 3
 LONG_TIMEOUT_FACTOR = 5  # for logins, which hash passwords, and for the final reads
 ABSENT = (404, 410)
+PAST_LAST_PAGE = (400, 416, 422)  # further answers to the number of a page that does not exist
+ON_LATER_PAGE = " on a later page"
 
 
 class Declaration:
@@ -168,9 +170,11 @@ class Session:
                 target = local_part(urljoin(request.target({**self.values, **values, **place}),
                                             str(following)))
             reply = self.ask(request, {**place, **values}, target)
-            page = self._page_in(request, values, reply)
+            may_be_past_end = counts_pages and number > 0 and self._declaration.judges_replies
+            page = self._page_in(request, values, reply,
+                                 ABSENT + PAST_LAST_PAGE if may_be_past_end else ABSENT)
             self.pages = number + 1
-            self.ending = page.shape and page.shape + (" on a later page" if number else "")
+            self.ending = page.shape and page.shape + (ON_LATER_PAGE if number else "")
             if page.values is None and number == 0:
                 return None, True
             is_snapshot = number == 0 and not reply.may_be_cut
@@ -187,11 +191,12 @@ class Session:
                     return items, is_snapshot
         raise self.last_reply.error(f"the list has more than {MAX_PAGES} pages")
 
-    def _page_in(self, request: Request, values: Values, reply: Reply) -> Page:
+    def _page_in(self, request: Request, values: Values, reply: Reply,
+                 empty_statuses: tuple[int, ...]) -> Page:
         if reply.redirection():
             self.forget_login()
-        reply.require_success(*ABSENT)
-        if reply.status in (*ABSENT, 204):
+        reply.require_success(*empty_statuses)
+        if reply.status in (*empty_statuses, 204):
             return Page([], shape=f"status {reply.status}")
         if not request.selections and not reply.is_json:
             lines: list[object] = [line.strip() for line in reply.text.splitlines() if line.strip()]
@@ -202,7 +207,7 @@ class Session:
         if source.startswith("$"):
             rows = json_path(source, {**self.values, **values}).count_rows(reply.document)
         if found is None:
-            return Page(None, rows, "a reply without that member")
+            return Page(None, rows, "an absent or null member")
         if found == [None] and not rows:
             return Page([], shape="null")
         items = [item for one in found for item in (one if isinstance(one, list) else [one])]

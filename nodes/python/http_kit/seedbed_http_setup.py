@@ -20,7 +20,7 @@ from functools import partial
 
 from seedbed_http_client import Misfit, Reply, Unanswered
 from seedbed_http_request import Mistake, Request, Values, text_of
-from seedbed_http_session import ABSENT, Declaration, Session
+from seedbed_http_session import ABSENT, ON_LATER_PAGE, Declaration, Session
 
 TYPE_CHECKING = False  # importing `typing` would cost each start several milliseconds
 if TYPE_CHECKING:
@@ -33,7 +33,7 @@ if TYPE_CHECKING:
 TRIAL_KEY = "trial1"
 PATIENCE_SECONDS = 60
 PAUSES_FOR_STALE_READS = (0, 1, 4, PATIENCE_SECONDS / 4, PATIENCE_SECONDS / 2)
-WRITES_FOR_SECOND_PAGE = (4, 8, 16, 32, 64, 128)  # the trial reads after each of these numbers
+WRITES_FOR_SECOND_PAGE = (4, 8, 16, 32, 64, 128)  # after each, the trial waits for stale reads
 UNIT_DIGITS = 9  # after the point; further ones are errors of floating point
 FACTS_PORT = 7357
 FACTS_FILE = "/tmp/seedbed_http_facts"  # outside of the data directory, so it outlives a crash
@@ -53,8 +53,8 @@ class Facts:
         """False if the reply leads elsewhere than those of the trial did."""
         parts = parts_of(reply.redirection())
         return parts[:1] == self.redirection[:1] and len(parts) == len(self.redirection) and all(
-            usual is None or _without_ids(usual) == _without_ids(part)
-            for usual, part in zip(self.redirection, parts))
+            usual is None or _without_ids(usual) == _without_ids(parts[i])
+            for i, usual in enumerate(self.redirection))
 
 
 def parts_of(redirection: str) -> list[str]:
@@ -71,8 +71,8 @@ def common_redirection(first: str, second: str) -> list[str | None]:
     earlier, parts = parts_of(first), parts_of(second)
     if len(earlier) != len(parts):
         return [*parts]
-    return [part if _without_ids(part) == _without_ids(other) else None
-            for other, part in zip(earlier, parts)]
+    return [part if _without_ids(part) == _without_ids(earlier[i]) else None
+            for i, part in enumerate(parts)]
 
 
 def identity(unique: str) -> dict[str, object]:
@@ -184,7 +184,11 @@ class Preparation:
 
     def _learn_ending(self) -> None:
         """Call it after a read that has returned the whole list."""
-        self._facts.endings.append(self._session.ending)
+        ending = self._session.ending
+        # What stands for an empty list also stands for an empty last page.
+        for one in ending, ending.removesuffix(ON_LATER_PAGE) + ON_LATER_PAGE:
+            if one not in self._facts.endings:
+                self._facts.endings.append(one)
 
     def _reach_second_page(self, request: Request, values: Values) -> None:
         """Otherwise a mistake in `next` would show only in the run, as lost writes."""
@@ -193,6 +197,10 @@ class Preparation:
             while len(written) < count:
                 sent = patiently(partial(self._send, self._declaration.write, values))
                 written.append(sent["value"])
+                # An empty last page may show only when the one before it is just full.
+                found = self._read(request, values) or []
+                if all(value in found for value in written):
+                    self._learn_ending()
             lacking = self._await_values(request, values, written)
             session, reply = self._session, self._session.last_reply
             if not lacking:

@@ -9,7 +9,7 @@ from urllib.parse import parse_qs, urlsplit
 
 STYLE = sys.argv[1]
 PAGE = 5
-rows = [{"text": None}] if STYLE == "offset" else []  # a sample row without a text
+rows = {"offset": [{"text": None}], "null_page": [{"text": "sample"}]}.get(STYLE, [])
 reads = 0
 
 
@@ -35,11 +35,15 @@ def read(query):
         return reply(200, {"data": {"notes": rows}})
     if STYLE == "gateway" and is_unwell:
         return reply(404, "no route to the service")
-    if STYLE not in ("pages", "link", "offset"):
+    if STYLE not in ("pages", "link", "offset", "past_end", "null_page"):
         return reply(200, {"items": rows})
     number = int(query.get("page", [1])[0])
     first = int(query.get("offset", [(number - 1) * PAGE])[0])
     page, has_more = rows[first:first + PAGE], first + PAGE < len(rows)
+    if STYLE == "past_end" and not page and number > 1:
+        return reply(400, "there is no such page")
+    if STYLE == "null_page":  # only a full page has a cursor
+        return reply(200, {"items": page or None, "position": (len(page) == PAGE) * (first + PAGE)})
     link = [f'Link: </notes?page={number + 1}>; rel="last next"'] * (has_more and STYLE == "link")
     return reply(200, {"items": page, "nextPage": number + 1 if has_more else None,
                        "position": str(first + len(page))}, *link)

@@ -38,7 +38,7 @@ class Declared(Case):
 
 class Links(unittest.TestCase):
     def test_the_next_page_is_found_as_the_standard_says(self):
-        for header, target in {'</2>; rel="last next"': "/2", "</1>; rel=prev, </3>; REL=Next": "/3",
+        for header, target in {'</2>; rel="last next"': "/2", "</1>; rel=up, </3>; REL=Next": "/3",
                                '</1>; title="a, rel=next"; rel=prev': "", "</1>; rel=next-year": "",
                                '</a,b>; title="x; y"; rel="next"; rel=prev': "/a,b"}.items():
             sent = f"HTTP/1.1 200 OK\r\nLink: {header}\r\n\r\n".encode()
@@ -55,6 +55,9 @@ class Dialects(Declared):
                 ("hints", {}), ("gzip", {}), ("link", {}), ("slug", {}),
                 ("expires", login), ("path", login), ("accent", login),
                 ("offset", {"read": "GET /notes?offset={offset} -> $.items[*].text"}),
+                ("past_end", {"read": "GET /notes?page={page} -> $.items[*].text"}),
+                ("null_page", {"read": "GET /notes?offset={cursor} -> $.items[*].text",
+                               "next": "$.position"}),
                 ("pages", {"read": "GET /notes?offset={cursor} -> $.items[*].text",
                            "next": "$.position"})):
             with self.subTest(style):
