@@ -22,7 +22,7 @@ class OutputError : public std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
-// True for an open descriptor, a pipe or a device. OutputFile appends to those, and replaces others.
+// True for an open descriptor, a pipe or a device. OutputFile appends to those.
 bool is_stream_path(const std::string& path);
 
 // A file or a folder could not be created, with the errno `error`. Throws OutputError if the disk
