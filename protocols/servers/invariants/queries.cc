@@ -59,7 +59,10 @@ std::string with_column_names(const std::string& row, const wire::QueryAnswer& a
   const std::vector<std::string> names = cells_of(answer.columns());
   std::vector<std::string> cells = cells_of(row);
   if (row == kFurtherRows || answer.columns().empty() || cells.size() != names.size()) return row;
-  for (size_t i = 0; i < cells.size(); ++i) cells[i].insert(0, names[i] + " = ");
+  for (size_t i = 0; i < cells.size(); ++i) {
+    // Some versions of MariaDB's client pad the names.
+    cells[i].insert(0, names[i].substr(0, names[i].find_last_not_of(' ') + 1) + " = ");
+  }
   return join_with(cells, ", ");
 }
 
