@@ -8,8 +8,11 @@
 #include "sim/driver/load/default_faults.h"
 #include "sim/driver/load/default_table.h"
 #include "sim/programs/plan/program_plan.h"
+#include "sim/programs/plan/rules_of.h"
 #include "sim/programs/plan/server_kit.h"
+#include "sim/run/plan/subject.h"
 #include "sim/run/rates.h"
+#include "sim/run/roles/option_value.h"
 
 namespace seedbed {
 namespace {
@@ -51,6 +54,12 @@ void append(std::vector<std::string>& faults, const std::vector<std::string>& mo
 }
 
 }  // namespace
+
+bool has_earlier_defaults(const Scenario& scenario) {
+  const auto rules = static_cast<maelstrom::wire::Supervision::Rules>(
+      option_value(scenario, {"supervision", "rules"}));
+  return subject_of(scenario).has_processes && !programs::rules_of(rules).has_defaults_of_system;
+}
 
 std::vector<std::string> add_defaults_of_source(Draft& draft) {
   run::Scenario& data = draft.scenario.data;

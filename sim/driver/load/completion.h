@@ -1,5 +1,6 @@
 // The third stage of the loader. It expands databases, the kit and declared HTTP, fills in the
-// absent fields from default_table.h, and adds the default faults. A lean program has a stand-in.
+// absent fields from default_table.h, and adds the default faults. A lean program has stand-ins,
+// because it does not generate the schemas of programs.
 #pragma once
 
 #include <string>
@@ -16,5 +17,8 @@ std::vector<std::string> complete(Draft& draft, const Adjustments& adjustments);
 
 // The first half of that: the defaults that a text file with the same fields would not get.
 std::vector<std::string> add_defaults_of_source(Draft& draft);
+
+// True if the rules of `scenario` ask for the defaults of release 0.6.0.
+bool has_earlier_defaults(const Scenario& scenario);
 
 }  // namespace seedbed

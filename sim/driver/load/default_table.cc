@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "sim/core/check.h"
-#include "sim/driver/load/settings.h"
+#include "sim/driver/load/completion.h"
 #include "sim/programs/plan/program_plan.h"
 #include "sim/run/assignment.h"
 #include "sim/run/defaults.h"

@@ -83,7 +83,7 @@ void validate_changed(const Scenario& scenario, const Draft& written, const Load
     if (const std::string* setting = setting_of_field(request.settings, field))
       return "--set " + *setting;
     if (request.command && field == "command") return "--command";
-    complete_draft(written, {.recorded = request.recorded});
+    complete_draft(written, {.recorded = request.recorded});  // throws the file's own mistake
     return request.settings.empty() ? "--command"
                                     : "--set " + join_with(request.settings, " --set ");
   });

@@ -4,11 +4,9 @@
 #include <initializer_list>
 
 #include "sim/core/check.h"
-#include "sim/programs/plan/rules_of.h"
+#include "sim/driver/load/completion.h"
 #include "sim/run/assignment.h"
-#include "sim/run/plan/subject.h"
 #include "sim/run/roles/composer_role.h"
-#include "sim/run/roles/option_value.h"
 
 namespace seedbed {
 namespace {
@@ -103,12 +101,6 @@ Adjustments apply_settings(Draft& draft, std::span<const std::string> settings) 
   }
   imply_composer(draft.scenario.data);
   return adjustments;
-}
-
-bool has_earlier_defaults(const Scenario& scenario) {
-  const auto rules = static_cast<maelstrom::wire::Supervision::Rules>(
-      option_value(scenario, {"supervision", "rules"}));
-  return subject_of(scenario).has_processes && !programs::rules_of(rules).has_defaults_of_system;
 }
 
 const std::string* setting_of_field(std::span<const std::string> settings, std::string_view field) {

@@ -20,9 +20,6 @@ struct Adjustments {
 // Applies the `settings` that are no adjustments, and returns the others. Throws ConfigError.
 Adjustments apply_settings(Draft& draft, std::span<const std::string> settings);
 
-// True if the rules of `scenario` ask for the defaults of release 0.6.0.
-bool has_earlier_defaults(const Scenario& scenario);
-
 // The first of `settings` that assigns `field`, a part of it, or a message that has it; or null.
 const std::string* setting_of_field(std::span<const std::string> settings, std::string_view field);
 

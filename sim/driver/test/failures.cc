@@ -12,7 +12,7 @@
 #include "sim/core/check.h"
 #include "sim/core/join.h"
 #include "sim/driver/files/output_file.h"
-#include "sim/driver/load/settings.h"
+#include "sim/driver/load/completion.h"
 #include "sim/driver/outcome.h"
 #include "sim/report/text.h"
 #include "sim/run/plan/subject.h"

@@ -42,6 +42,7 @@ Draft read_json_file(const ScenarioFile&, const std::string&, const DriverContex
 
 // A text file of a protocol without programs has nothing to complete.
 std::vector<std::string> complete(Draft&, const Adjustments&) { return {}; }
+bool has_earlier_defaults(const Scenario&) { return false; }
 
 int print_compose_project(const ComposeArguments&, const Context&) { throw PartsNotLinked(); }
 
