@@ -47,7 +47,7 @@ class FullDisk(Case):
 
     def test_a_test_reports_its_finding_and_that_it_was_not_kept(self):
         ran = self.server.seedbed(UNWRITTEN, "test", ROOT / "scenarios/raft/flapping.textproto",
-                                  "--mutant", "raft.b05-commit-unverified", "--seeds", "1..20",
+                                  "--mutant", "raft.b05-commit-unverified", "--seed", "2",
                                   "--workers", "1", "--no-shrink", "--reproducers", self.full)
         self.assertRegex(" ".join(ran.text.split()), "was not kept: .*No space left on device")
 

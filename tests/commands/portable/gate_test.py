@@ -1,17 +1,15 @@
 """Secrets that are planted in every source and every text field reach no file of any verb."""
 
-import base64
 import copy
-import gzip
 import json
 import os
 import re
-import sqlite3
 import subprocess
 import tarfile
 from pathlib import Path
 
 from machines import EXEC, FOUND, PASS, REFUSED, ROOT, Case, in_namespace, main
+from secrets_test import contents_of
 
 PLANTED = re.compile(rb"planted\d{3}")
 SCHEMAS = ["sim/run/scenario.proto", "sim/programs/plan/options.proto",
@@ -75,16 +73,9 @@ def with_field(scenario, path, text):
 
 
 def unpacked(path):
-    """The name and the bytes of a file, and what a page, a store or a bundle has in other forms."""
-    content = path.read_bytes()
-    yield str(path).encode() + content
-    for data in re.findall(rb"H4sI[\w+/]{200,}=*", content) if path.suffix == ".html" else ():
-        yield gzip.decompress(base64.b64decode(data))
-    if path.suffix == ".sqlite":
-        database = sqlite3.connect(path)
-        database.text_factory = lambda text: text.decode(errors="replace")
-        yield "".join(database.iterdump()).encode()
-        database.close()
+    """The name of a file, its contents, and the files inside a bundle."""
+    yield str(path).encode()
+    yield from contents_of(path)
     if path.suffix == ".bundle":
         with tarfile.open(path) as bundle:
             layer = bundle.extractfile("layer.tar.zst").read()

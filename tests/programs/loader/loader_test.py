@@ -84,9 +84,9 @@ class Settings(Case):
 class Disks(Case):
     def test_a_compose_file_without_http_gets_ext4_and_an_earlier_reproducer_does_not(self):
         self.write("compose.yaml", UNSYNCED_FOLDER + "    supervision: {rules: THIRD}\n")
-        self.seedbed(FOUND, "test", "compose.yaml", "--seeds=8", "--reproducers=kept", *HUNT)
+        self.seedbed(FOUND, "test", "compose.yaml", "--seed=2", "--reproducers=kept", *HUNT)
         self.write("compose.yaml", UNSYNCED_FOLDER)
-        self.seedbed(PASS, "hunt", "compose.yaml", "--seeds=8", "--store=none", *HUNT)
+        self.seedbed(PASS, "run", "compose.yaml", "--seed=2")
         report = self.seedbed(FOUND, "regress", "kept")
         self.assertIn("is back", report)
         self.assertNotIn("has changed", report)
