@@ -39,6 +39,9 @@ struct ProgramRules {
   int newest_python = 14;  // the minor version up to which frames are read
   bool names_unread_python = false;
   bool reads_script_frames = false;  // reports have the frames and limits of Java and Python
+  bool joins_stalls = false;  // in some runs, a thread that reaches a stalled one waits with it
+  bool paces_polls_in_stalls = false;   // min_sleep_us returns in the course of a long stall
+  bool paces_retries_of_spins = false;  // a loop that stays parked is retried less and less often
 
   // --- Limits and checks ---
   bool limits_output = false;  // short log lines have a least cost, and endless printing is a flood
@@ -127,6 +130,9 @@ inline constexpr ProgramRules kFourthRules = [] {
   rules.has_defaults_of_system = true;
   rules.keeps_notes_of_leaders = true;
   rules.spreads_writes_of_kit = true;
+  rules.joins_stalls = true;
+  rules.paces_polls_in_stalls = true;
+  rules.paces_retries_of_spins = true;
   return rules;
 }();
 

@@ -120,6 +120,12 @@ class Choices {
     return bits(site.hash(), scope, ordinal);
   }
 
+  // Like ambient_again(), but a branch with a seed changes the result. It is for a decision about
+  // a whole run, which runs that share their start must not share.
+  uint64_t ambient_of_branch(const Site& site, Scope scope) const {
+    return bits(ambient_seed_, site.hash(), scope, 0);
+  }
+
   // 0 (benign), or with the given odds a magnitude in [1, magnitudes].
   uint64_t fault(const Site& site, Scope scope, uint64_t ordinal, Ratio odds,
                  uint64_t magnitudes = 1, const Label& label = {}) {

@@ -25,6 +25,8 @@ class Injector::Active final : public Action {
   bool doomed = false;  // its target is as good as dead: it begins, whatever else happens
   bool over = false;
   bool is_queued = false;  // it is due, and waits for its turn
+  // A thread has entered its function. That changes the run, even if the fault never begins.
+  bool is_entered = false;
   uint32_t step = 0;
   Time ends = kNever;
 

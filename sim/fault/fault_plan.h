@@ -68,6 +68,10 @@ struct Fault {
   std::string command{};  // only for FaultKind::kCommand
   std::string files{};    // a pattern of the files that a fault of the disk damages; empty: all
   FaultWaits waits{};
+  // Unless it is empty, the fault begins when a thread of a target enters this function, at
+  // `begin.at` or later. That thread waits for `hold` while the others run (function_faults.h).
+  std::string function{};
+  Duration hold{};
 
   bool operator==(const Fault&) const = default;
 };

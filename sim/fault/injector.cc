@@ -9,6 +9,7 @@
 #include "sim/fault/aimed_files.h"
 #include "sim/fault/effects.h"
 #include "sim/fault/fault_queue.h"
+#include "sim/fault/function_triggers.h"
 #include "sim/fault/program_faults.h"
 
 namespace seedbed {
@@ -22,6 +23,9 @@ Injector::Injector(World& world, InjectorOptions options, FaultPlan plan)
     active_.push_back(std::make_unique<Active>(*this, fault));
     if (number(fault.begin.node) < deeds_.size()) await(fault.begin);
   }
+  if (!options_.has_function_faults) return;
+  functions_ = std::make_unique<FunctionTriggers>(*this);
+  options_.programs->functions = functions_.get();
 }
 
 Injector::~Injector() {
@@ -63,7 +67,7 @@ void Injector::prolong() {
 
 void Injector::schedule(Active& active) {
   const Trigger& begin = active.fault.begin;
-  if (!begin.by_time() || active.over) return;
+  if (!begin.by_time() || active.over || !active.fault.function.empty()) return;
   if (begin.at + delay_ >= world_.scheduler().now()) {
     world_.scheduler().schedule(active, begin.at + delay_);
   } else {  // it was due while the servers were being set up
@@ -81,11 +85,20 @@ void Injector::add(const Fault& fault) {
   if (armed_) schedule(*active_.back());
 }
 
+void Injector::offer(FunctionCandidates candidates) {
+  CHECK(options_.takes_more && functions_ != nullptr);
+  functions_->offer(std::move(candidates));
+}
+
+FunctionRecord Injector::function_record() const {
+  return functions_ == nullptr ? FunctionRecord() : functions_->record();
+}
+
 void Injector::withdraw_waiting() { reduce_to({}); }
 
 void Injector::reduce_to(const FaultPlan& plan) {
   for (size_t i = active_.size(); i-- > 0;) {
-    if (active_[i]->fired || active_[i]->doomed) continue;
+    if (active_[i]->fired || active_[i]->doomed || active_[i]->is_entered) continue;
     const auto kept = std::ranges::find(plan.faults, plan_.faults[i].id, &Fault::id);
     if (kept != plan.faults.end()) {
       plan_.faults[i].duration = active_[i]->fault.duration = kept->duration;
@@ -130,7 +143,7 @@ uint64_t Injector::fired(FaultKind kind) const {
 FaultPlan Injector::applied() const {
   FaultPlan result;
   for (size_t i = 0; i < active_.size(); ++i) {
-    if (active_[i]->fired) result.faults.push_back(plan_.faults[i]);
+    if (active_[i]->fired || active_[i]->is_entered) result.faults.push_back(plan_.faults[i]);
   }
   return result;
 }

@@ -17,6 +17,7 @@
 #include "sim/fault/assumption.h"
 #include "sim/fault/catalogue.h"
 #include "sim/fault/fault_plan.h"
+#include "sim/fault/function_record.h"
 #include "sim/fault/nemesis.h"
 #include "sim/fault/tolerance.h"
 #include "sim/world/world.h"
@@ -35,6 +36,20 @@ struct InjectorOptions {
   std::shared_ptr<ProgramFaults> programs{};  // null unless real servers run
   // For the replay of a run whose faults have waited for real servers: when its faults ended.
   Time prolonged_end = kStart;
+  bool has_function_faults = false;  // needs `programs`
+};
+
+// Faults with a function. Each strikes if its function is entered, whatever its own time says.
+struct FunctionCandidates {
+  Time from = kNever;  // as a time of the plan
+  std::vector<Fault> faults = {};
+  // Empty, or one for each of `faults`, which it follows on the same server. Its time counts from
+  // the end of the hold.
+  std::vector<Fault> sequels = {};
+  Duration pace{};       // at which they begin to wait, in their order
+  Duration rest{};       // after one has ended, in which none strikes
+  uint32_t most = 0;     // that strike
+  bool surveys = false;  // the run notes which functions are entered
 };
 
 class Injector final : public EventSink {
@@ -52,6 +67,9 @@ class Injector final : public EventSink {
   // Adds a fault to the plan during the run; needs InjectorOptions::takes_more. A fault whose
   // trigger has passed never begins.
   void add(const Fault& fault);
+  // Replaces the earlier candidates. Needs `takes_more` and `has_function_faults`.
+  void offer(FunctionCandidates candidates);
+  FunctionRecord function_record() const;
   // The faults of the plan that have not begun never will.
   void withdraw_waiting();
   // Internal. Of the faults that have not begun, only those of `plan` will, with its durations.
@@ -81,7 +99,7 @@ class Injector final : public EventSink {
   uint64_t fired(FaultKind kind) const;
   uint64_t suppressed() const { return suppressed_; }
   const FaultPlan& plan() const { return plan_; }
-  // The faults of the plan that were applied, in the order of the plan.
+  // The faults of the plan that were applied or have held a thread, in the order of the plan.
   FaultPlan applied() const;
 
   EventKinds interests() const override;
@@ -90,6 +108,7 @@ class Injector final : public EventSink {
  private:
   class Active;
   class FaultQueue;
+  class FunctionTriggers;
   struct Outsider;
   enum class Fate : uint64_t;
   static std::string_view name_of(Fate fate);
@@ -162,7 +181,8 @@ class Injector final : public EventSink {
   std::set<NodeId> disks_lost_;
   std::set<Assumption> broken_;
   std::optional<NodeId> leader_;
-  std::unique_ptr<FaultQueue> queue_;  // null until a fault waits
+  std::unique_ptr<FaultQueue> queue_;            // null until a fault waits
+  std::unique_ptr<FunctionTriggers> functions_;  // null without `has_function_faults`
   Healing healing_{*this};
   Prolonging prolonging_{*this};
   Time end_ = kNever;  // of the faults, as far as is known

@@ -32,7 +32,8 @@ class ServerControl {
   virtual bool runs_command(const Fault& fault) const = 0;
 };
 
-struct Stage;  // sim/fault/catalogue.h
+struct Stage;          // sim/fault/catalogue.h
+class FunctionFaults;  // sim/fault/function_faults.h
 
 // The members of the roles, and the faults add_server and remove_server. No function blocks.
 class MemberChanges {
@@ -110,6 +111,7 @@ class ProgramFaults {
   std::map<uint32_t, LinkFault> reply_losses;
   std::map<uint32_t, LinkFault> http_errors;
   const ClusterState* cluster = nullptr;
+  FunctionFaults* functions = nullptr;  // null without faults.in_functions
   // By so much the faults end later than the scenario says. It grows while faults wait, and always
   // before the end that it moves.
   Duration prolongation{};

@@ -40,6 +40,7 @@ constexpr std::chrono::seconds kPatienceWithLoop{20};
 // A thread that yields in a spin loop sleeps for longer each time.
 constexpr microseconds kSleepPerSpinYield{20};
 constexpr microseconds kLongestSpinSleep{5000};
+constexpr uint32_t kMaxDoublingsOfRetry = 10;
 constexpr size_t kAtomicsTriedAtYield = 5;
 constexpr size_t kMaxStepsAtYield = 500;
 
@@ -216,6 +217,7 @@ class Stretch {
 
   bool arrive_at_call() {
     const SystemCall call = tracee_.registers().call();
+    if (instruments_ != nullptr) tracee_.assume_no_call();  // no other call can change the mask
     if (instruments_ != nullptr && !thread_.runs_first) instruments_->at_call(thread_);
     if (changes_only_memory(call) || changes_signal_mask(call)) return !thread_.held_until;
     thread_.state = Thread::State::kAtCall;
@@ -321,10 +323,27 @@ class Stretch {
 
   // The thread was parked in `loop`, and most likely still spins.
   bool retry_loop(const SpinState::Loop& loop) {
-    if (loop.atomics > 0) return park_or_go_on(probe_within({.steps = 3 * loop.period}));
+    if (loop.atomics > 0) {
+      const bool goes_on = park_or_go_on(probe_within({.steps = 3 * loop.period}));
+      if (kernel_.options.rules.paces_retries_of_spins) delay_next_retry();
+      return goes_on;
+    }
     if (thread_.spin_inputs.have_changed(tracee_)) return true;
     park(loop);
     return false;
+  }
+
+  // Each retry takes hundreds of single steps, and each step of another thread causes one. A loop
+  // that stays parked during a stall most likely waits for its end.
+  void delay_next_retry() {
+    const std::optional<Duration> end =
+        instruments_ == nullptr ? std::nullopt : instruments_->end_of_next_stall();
+    if (thread_.state != Thread::State::kParked || !end) {
+      thread_.vain_retries = 0;
+      return;
+    }
+    const uint32_t retries = std::min(++thread_.vain_retries, kMaxDoublingsOfRetry);
+    thread_.held_until = std::min(*end, kernel_.now() + kSleepPerSpinYield * (1 << retries));
   }
 
   SpinProbe probe_within(const ProbeLimits& limits) {
@@ -360,8 +379,8 @@ class Stretch {
         stop && stop->kind == Stop::kSignal && is_trap_of_debug_register(tracee_.signal_info());
     if (stop && !is_back_at_site) return handle(*stop);
     watch.has_yielded = true;
-    thread_.held_until =
-        kernel_.now() + std::min(watch.yields * kSleepPerSpinYield, kLongestSpinSleep);
+    kernel_.hold(thread_,
+                 kernel_.now() + std::min(watch.yields * kSleepPerSpinYield, kLongestSpinSleep));
     return false;
   }
 

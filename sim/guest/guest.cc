@@ -192,6 +192,20 @@ uint64_t Guest::calls() const { return kernel_->calls; }
 
 uint64_t Guest::activity() const { return kernel_->calls + kernel_->progress_without_call; }
 
+void Guest::begin_hold(Port& port) {
+  kernel_->port = &port;
+  kernel_->synchronize_clock();
+  kernel_->instruments->functions().held_thread().begin();
+}
+
+void Guest::report_hold(Port& port) {
+  kernel_->port = &port;
+  kernel_->synchronize_clock();
+  kernel_->instruments->functions().held_thread().report();
+}
+
+void Guest::end_hold() { kernel_->instruments->functions().release_thread(); }
+
 void Guest::watch_for_lock_cycles() { kernel_->options.finds_lock_cycles = true; }
 bool Guest::is_stuck() const { return is_idle_ && !may_be_woken(*kernel_); }
 

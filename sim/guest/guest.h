@@ -121,6 +121,12 @@ class Guest {
   // Grows whenever the programs do something for which those of another Guest may wait.
   uint64_t activity() const;
 
+  // For the thread that a FunctionPort has made wait, which runs again only after end_hold(). The
+  // time since begin_hold() is reported like a stall.
+  void begin_hold(Port& port);
+  void report_hold(Port& port);
+  void end_hold();
+
   // Sets GuestOptions::finds_lock_cycles.
   void watch_for_lock_cycles();
   // True if the last run() left all threads waiting for something other than a timer or the disk.

@@ -215,7 +215,9 @@ std::vector<std::string> environment_of(Kernel& kernel, const ChildCommand& line
   const FileTree& files = *kernel.options.files;
   // With one processor, Go's scheduler makes a fraction of the system calls. But then no goroutine
   // runs while another is stalled.
-  const int go_processors = kernel.port->stall_plan().kinds == 0 ? 1 : kernel.options.processors;
+  const bool holds_threads =
+      kernel.port->stall_plan().kinds != 0 || kernel.port->function_port() != nullptr;
+  const int go_processors = holds_threads ? kernel.options.processors : 1;
   std::optional<std::vector<std::string>> base;
   if (files.is_in_image()) base = files.root_files()->environment;
   std::vector<std::string> changes = line.environment;

@@ -98,8 +98,8 @@ struct Wait {
   // Called when a signal ends the wait. It may return a result to use instead of EINTR.
   std::function<Outcome()> interrupted = nullptr;
   Address mask = 0;  // of the signals that are blocked during the wait; 0: those of the thread
-  // The wait outlasts its deadline by this much, unless another thread is held up. Polling then
-  // costs less, and Go's monitor thread still notices a slow call at once.
+  // The wait outlasts its deadline by this much, unless another thread has just been held up.
+  // Polling then costs less, and Go's monitor thread still notices a slow call at once.
   Duration slack{};
   // If set, `attempt` is repeated only after the alarm has rung, and at the deadline.
   std::shared_ptr<WaitAlarm> alarm = nullptr;
@@ -250,6 +250,7 @@ struct ThreadActivity {
   std::string_view last_call;  // until the thread resumes after it
   Address stalled_at = 0;      // a breakpoint that it has yet to pass
   uint32_t walks = 0;          // into generated code
+  uint32_t vain_retries = 0;   // of its spin loop, in a row, while another thread was stalled
 
   std::vector<siginfo_t> signals;           // pending
   std::optional<siginfo_t> raised;          // handed to the kernel, which delivers it next
@@ -321,6 +322,11 @@ struct Kernel {
   // The oldest other thread of the same process; null if there is none.
   Thread* sibling_of(const Thread& thread) const;
   Thread& add_thread(Process& process, int id, pid_t host_id);
+  // Sets Thread::held_until.
+  void hold(Thread& thread, Duration until) {
+    thread.held_until = until;
+    latest_hold = now();
+  }
   // Makes the next sweep() free `thread`.
   void finish_thread(Thread& thread);
   // Ends the current call of `thread` with `result`.
@@ -381,6 +387,7 @@ struct Kernel {
   TestGate* test_gate = nullptr;
   int commands_started = 0;
 
+  Duration latest_hold{};        // when a thread last got its `held_until`
   Thread* current = nullptr;     // the thread that ran last
   bool stops_at_line = false;    // Guest::Until::kLine
   bool has_moved_bytes = false;  // a transfer has, perhaps without finishing

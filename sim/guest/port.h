@@ -14,6 +14,7 @@
 namespace seedbed::guest {
 
 struct AimedStall;
+class FunctionPort;
 class SpinSites;
 
 // A limit of the supervisor that a program has run into.
@@ -56,6 +57,8 @@ class Port {
   virtual void report_stall(Duration /*length*/, std::string_view /*sentence*/) {}
   // For a plan that is aimed. Null while the node's places are not counted.
   virtual AimedStall* aimed_stall() { return nullptr; }
+  // Null if no fault can begin in a function on this node. It must not change.
+  virtual FunctionPort* function_port() { return nullptr; }
   // Null if the run cannot be repeated.
   virtual SpinSites* spin_sites() { return nullptr; }
 };

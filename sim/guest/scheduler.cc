@@ -74,12 +74,16 @@ bool is_due(const Kernel& kernel, const std::optional<Deadline>& deadline) {
 }
 
 std::optional<Deadline> deadline_of(const Kernel& kernel, const Wait& wait) {
-  const auto is_held_up = [](const auto& entry) {
-    return entry.second->held_until || entry.second->wait.on_signal == Wait::OnSignal::kGoOn;
-  };
-  if (wait.slack == Duration::zero() || std::ranges::any_of(kernel.index.watched(), is_held_up))
-    return wait.deadline;
-  return Deadline{wait.deadline->time + wait.slack};
+  if (wait.slack == Duration::zero()) return wait.deadline;
+  Duration slack = wait.slack;
+  for (const auto& [age, other] : kernel.index.watched()) {
+    if (other->wait.on_signal == Wait::OnSignal::kGoOn) return wait.deadline;
+    if (!other->held_until) continue;
+    if (!kernel.options.rules.paces_polls_in_stalls) return wait.deadline;
+    // The pauses of a poller double in the course of a stall.
+    slack = std::clamp(wait.deadline->time - kernel.latest_hold, Duration::zero(), wait.slack);
+  }
+  return Deadline{wait.deadline->time + slack};
 }
 
 void expire_timers(Kernel& kernel) {
@@ -230,7 +234,10 @@ Thread* choose_thread(Kernel& kernel) {
   return &chosen;
 }
 
-bool must_stop(const Kernel& kernel) { return kernel.stops_at_line && kernel.output->first_line(); }
+bool must_stop(const Kernel& kernel) {
+  return (kernel.stops_at_line && kernel.output->first_line()) ||
+         (kernel.instruments != nullptr && kernel.instruments->functions().ends_slice());
+}
 
 // A thread that waits for a futex keeps its place among the waiters.
 void put_behind_others(Kernel& kernel, Thread& thread) {
@@ -255,6 +262,7 @@ void take_step(Kernel& kernel, Thread& thread) {
   ++thread.steps;
   if (kernel.instruments != nullptr) {
     kernel.instruments->stalls().note_step(thread);
+    kernel.instruments->functions().note_step(thread);
     if (thread.state == State::kAtCall) Instruments::follow_memory_call(thread);
   }
   if (thread.state == State::kAtCall) handle_call(kernel, thread);
@@ -363,6 +371,7 @@ void begin_burst(Kernel& kernel) {
 std::optional<Duration> run_slice(Kernel& kernel) {
   kernel.synchronize_clock();
   if (kernel.burst_steps == 0) kernel.burst_began = kernel.now();
+  if (kernel.instruments != nullptr) kernel.instruments->functions().begin_slice();
   if (Thread* const first = choose_thread(kernel)) {
     pin_supervisor();
     match_traps();

@@ -157,6 +157,9 @@ std::string render_pass(const ReportInput& input, const ReportStyle& style) {
     if (style.details) timeline(page, input);
     faults(page, input.result.faults);
     failovers(page, input, style);
+    if (const TestEvidence evidence = evidence_in(decode_evidence(input.result.gap_signs));
+        !evidence.unreached.empty())
+      page.item("unreached", plain(unreached_in_words(evidence)));
   } else {
     page.item("requests", input.requests);
   }

@@ -14,7 +14,7 @@ constexpr const char* kDefaults = R"(
   zones: 1
   workload { operations: 200 final_operations: 3 keys: 5 attempts: 8 minimum_ok_percent: 50
     impatient_percent: 0 at_once_percent: 0 odd_values_percent: 0 odd_data_percent: 0
-    max_value_bytes: 0 }
+    max_value_bytes: 0 bursts: 0 operator_percent: 0 }
   network {
     latency_min_us: 200
     latency_mean_us: 1000

@@ -11,7 +11,7 @@
 //
 // A crash of the code under test ends only its run. Statics and globals are safe to use. A failure
 // that comes from what an earlier run has left in one is not reported as a violation, within the
-// limits that docs/reference/ordinary_cpp.md states.
+// limits that docs/reference/libraries/ordinary_cpp.md states.
 #pragma once
 
 #include <functional>

@@ -77,6 +77,8 @@ void validate_workload(const run::Workload& workload, const ProtocolSpec& protoc
   check.within("workload.odd_values_percent", workload.odd_values_percent(), 0, 100);
   check.within("workload.odd_data_percent", workload.odd_data_percent(), 0, 100);
   check.within("workload.max_value_bytes", workload.max_value_bytes(), 0, kMaxVariedValueBytes);
+  check.within("workload.bursts", workload.bursts(), 0, 10'000);
+  check.within("workload.operator_percent", workload.operator_percent(), 0, 90);
 }
 
 void validate_network(const run::Network& network, const Validator& check) {

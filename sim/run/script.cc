@@ -9,6 +9,7 @@
 #include "sim/core/join.h"
 #include "sim/fault/aimed_files.h"
 #include "sim/fault/catalogue.h"
+#include "sim/fault/function_faults.h"
 #include "sim/run/simulation.h"
 #include "sim/run/suggest.h"
 
@@ -67,6 +68,17 @@ std::string beginning_in_words(const run::PlannedFault& line) {
   return fmt::format("  from {}", line.from());
 }
 
+// Empty if there is none.
+std::string_view mistake_about_function(const Fault& fault) {
+  if (fault.function.empty())
+    return fault.hold == Duration::zero() ? "" : "`hold` needs `in_function`";
+  if (!can_begin_in_function(fault.kind))
+    return "only pause, kill, crash and power_loss can have `in_function`";
+  if (fault.targets.empty() || !fault.begin.by_time())
+    return "`in_function` needs a `target`, and a time in `from`";
+  return fault.hold > std::chrono::hours(1) ? "`hold` may be an hour at most" : "";
+}
+
 Fault fault_from(const run::PlannedFault& line, const NodeNames& names) {
   const FaultInfo* row = find_fault(line.fault());
   if (row == nullptr || row->is_rate()) {
@@ -91,6 +103,10 @@ Fault fault_from(const run::PlannedFault& line, const NodeNames& names) {
   if (const std::string complaint = complaint_about_files(*row, fault.files); !complaint.empty())
     throw ConfigError(fmt::format("fault {}: {}", line.id(), complaint));
   fault.begin = trigger_from(line, names);
+  fault.function = line.in_function();
+  if (!line.hold().empty()) fault.hold = duration_of(line.hold(), line);
+  if (const std::string_view mistake = mistake_about_function(fault); !mistake.empty())
+    throw ConfigError(fmt::format("fault {}: {}", line.id(), mistake));
   return fault;
 }
 
@@ -207,6 +223,8 @@ void store(const FaultPlan& plan, const NodeNames& names, run::Script* script) {
     line.set_for_good(fault.for_good);
     line.set_command(fault.command);
     line.set_files(fault.files);
+    line.set_in_function(fault.function);
+    if (fault.hold > Duration::zero()) line.set_hold(duration_in_words(fault.hold));
   }
 }
 
@@ -232,6 +250,8 @@ std::string in_words(const run::PlannedFault& fault) {
     text += fmt::format(", {} {}", fault.magnitude(), row == nullptr ? "" : row->unit);
   }
   if (!fault.files().empty()) text += fmt::format(", in {}", fault.files());
+  if (!fault.in_function().empty()) text += fmt::format(" in {}", fault.in_function());
+  if (!fault.hold().empty()) text += fmt::format(", whose thread is held for {}", fault.hold());
   return text + fmt::format("{} for {}", beginning_in_words(fault),
                             fault.for_good() ? "good" : fault.lasts());
 }

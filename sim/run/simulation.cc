@@ -376,6 +376,7 @@ void Simulation::add_faults(const FaultPlan& more) {
   options.leads = scenario_.protocol->leads;
   if (subject_of(scenario_).has_own_io) {
     options.programs = setup_.views->get<ProgramFaults>();
+    options.has_function_faults = faults.in_functions();
     if (script_ != nullptr) options.prolonged_end = prolonged_end_of(*script_);
     if (Leadership* leadership = leadership_of(scenario_, setup_)) {
       options.programs->cluster = leadership;
@@ -703,6 +704,7 @@ void Simulation::report(RunResult& result) const {
   for (const auto& checker : checkers_) add_results(result, *checker);
 
   result.faults = count_faults();
+  result.functions = injector_->function_record();
   const auto names = node_names(scenario_);
   for (Fault fault : injector_->plan().faults) {
     if (fault.begin.by_time()) fault.begin.at += origin_of(setup_phase_);
@@ -735,7 +737,11 @@ void Simulation::report(RunResult& result) const {
       result.leaders = leadership->history();
       evidence.failovers = leadership->counts(*setup_.views->get<ProgramFaults>());
     }
-    count_further_targets(setup_, injector_->applied(), evidence);
+    const FaultPlan applied = injector_->applied();
+    count_further_targets(setup_, applied, evidence);
+    for (const Fault& fault : applied.faults) {
+      if (!fault.function.empty()) ++evidence.struck_functions[fault.function];
+    }
     append_evidence(evidence, result.gap_signs);
   }
   // A script may leave out faults and operations on purpose.

@@ -11,6 +11,7 @@
 #include "sim/check/checker.h"
 #include "sim/core/limits.h"
 #include "sim/fault/assumption.h"
+#include "sim/fault/function_record.h"
 #include "sim/run/failover/leader_history.h"
 
 namespace seedbed {
@@ -101,7 +102,8 @@ struct RunResult {
   // Internal: what its programs read and put out. Null without programs, and for a run that
   // continued a snapshot.
   std::shared_ptr<ProgramResults> programs = {};
-  LeaderHistory leaders = {};  // internal; of real servers with replicas
+  LeaderHistory leaders = {};     // internal; of real servers with replicas
+  FunctionRecord functions = {};  // internal
 };
 
 // Appends the results and the goals of a checker that has finished.

@@ -79,6 +79,10 @@ struct ClientPlan {
   // time, a program takes up to so many further turns.
   const Duration* prolongation = nullptr;
   uint64_t prolonged_turns = 0;
+  // Internal, of a program. At most: the odds that a turn is a burst of operations, and that it is
+  // an operator's.
+  Ratio bursts{};
+  Ratio operator_turns{};
 
   // As far as it is known now, if the times of the plan count from `origin`.
   NodeTime end_of_faults(Duration origin) const {

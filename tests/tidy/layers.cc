@@ -21,7 +21,7 @@ std::vector<Layer> layers_of_sim() {
       {"sim/guest/code/",
        {"sim/core/", "sim/child/runtimes.h", "sim/guest/trace/"},
        {"Zydis/", "boost/context/", "elfutils/", "fmt/", "sys/", "cxxabi.h", "dwarf.h", "fcntl.h",
-        "gelf.h", "libelf.h", "unistd.h"}},
+        "fnmatch.h", "gelf.h", "libelf.h", "unistd.h"}},
       // The supervisor of unmodified programs: it knows Linux, and neither JSON nor the world.
       {"sim/guest/",
        {"sim/core/", "sim/child/"},

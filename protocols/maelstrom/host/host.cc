@@ -229,7 +229,8 @@ void Host::begin_to_serve() {
   for (auto& [src, body] : std::exchange(held_back_, {})) deliver(src, std::move(body));
   if (!options_.client) return;
   env_.spawn("turns", [this] {
-    programs::take_turns(env_, *options_.client, options_.origin, *recorder_,
+    const auto lull = programs::lull_of(options_.setup);
+    programs::take_turns(env_, *options_.client, options_.origin, *recorder_, *lull,
                          [this](const programs::Turn& turn) { return take_turn(turn); });
   });
 }
@@ -240,11 +241,14 @@ programs::AfterTurn Host::take_turn(const programs::Turn& turn) {
   const auto if_refused = latest_turn_ == 0 ? kTakesNoTurns : kLeft;
   open_turn_ = kTurnIds + turn.number;
   latest_turn_ = turn.number;
-  deliver(options_.operator_name, {{"type", "turn"},
-                                   {"msg_id", *open_turn_},
-                                   {"number", turn.number},
-                                   {"final", turn.is_final},
-                                   {"seed", turn.seed}});
+  Json body{{"type", "turn"},
+            {"msg_id", *open_turn_},
+            {"number", turn.number},
+            {"final", turn.is_final},
+            {"seed", turn.seed}};
+  if (turn.burst > 1) body["burst"] = turn.burst;
+  if (turn.for_operator) body["operator"] = true;
+  deliver(options_.operator_name, std::move(body));
   while (open_turn_) turn_ended_.wait();
   return takes_turns_ ? kContinues : if_refused;
 }

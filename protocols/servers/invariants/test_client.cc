@@ -44,8 +44,9 @@ class TestClient final : public Process {
       return programs::AfterTurn::kContinues;
     };
     programs::take_turns(
-        machine_.env(), task_, machine_.shared().phase->origin(), machine_.recorder(), take,
-        nullptr, late_looks_of(machine_, [this] { return std::exchange(has_failed_, false); }));
+        machine_.env(), task_, machine_.shared().phase->origin(), machine_.recorder(),
+        *programs::lull_of(&machine_.setup()), take, nullptr,
+        late_looks_of(machine_, [this] { return std::exchange(has_failed_, false); }));
   }
 
  private:

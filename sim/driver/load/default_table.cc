@@ -67,6 +67,10 @@ bool has_present_rules(const DefaultFacts& facts) {
   return !has_earlier_defaults(facts.draft.scenario);
 }
 
+bool has_adapter_and_present_rules(const DefaultFacts& facts) {
+  return !facts.kit->has_http() && has_present_rules(facts);
+}
+
 bool can_protect_first_starts(const DefaultFacts& facts) {
   return has_present_rules(facts) ||
          std::ranges::all_of(facts.data().role(), [](const run::Role& role) {
@@ -168,6 +172,8 @@ constexpr DefaultRule kIfSetup{
 constexpr DefaultRule kIfNothingAtRest{"without `check_health` and `no_rows`",
                                        value_if<checks_nothing_at_rest>};
 constexpr DefaultRule kIfPresentRules{"from the rules `FOURTH` on", value_if<has_present_rules>};
+constexpr DefaultRule kIfAdapter{"with an adapter, from the rules `FOURTH` on",
+                                 value_if<has_adapter_and_present_rules>};
 constexpr DefaultRule kIfProtectable{
     "under earlier rules than `FOURTH`, only if each role of servers has `ready`",
     value_if<can_protect_first_starts>};
@@ -236,6 +242,9 @@ constexpr DefaultRow kDefaultTable[] = {
     {kComposeWithoutKit, "limits.settle_ms", "30000", &kIfNoClients},
     {kComposeWithoutKit, "limits.settle_early", "true", &kIfNoClients},
 
+    {kVaried, "workload.bursts", "4", &kIfPresentRules},
+    {kVaried, "workload.operator_percent", "30", &kIfPresentRules},
+
     {kHttp, "workload.operations", "120"},
     {kHttp, "workload.keys", "2"},
     {kHttp, "limits.setup_ms", kHttpSetupMs},
@@ -247,6 +256,8 @@ constexpr DefaultRow kDefaultTable[] = {
     {kKit, "workload.minimum_ok_percent", "20"},
     {kKit, "workload.at_once_percent", "50", &kIfNotVaried},
     {kKit, "workload.max_value_bytes", "16384", &kIfVaried},
+    {kKit, "workload.bursts", "2", &kIfAdapter},
+    {kKit, "workload.operator_percent", "30", &kIfAdapter},
     {kKit, "limits.progress_ms", "40000"},
     {kKit, "limits.settle_ms", "0", &kIfNothingAtRest},
     {kKit, "limits.finish_ms", "", &kFinalReads},
@@ -283,6 +294,7 @@ bool has_scope(const DefaultFacts& facts, DefaultScope scope) {
     case kComposeWithoutKit: return draft.source == Draft::Source::kCompose && !has_kit;
     case kHttp: return facts.kit != nullptr && facts.kit->has_http();
     case kKit: return facts.kit != nullptr;
+    case kVaried: return is_varied(facts);
     case kDefaultFaults: return facts.data().faults().defaults();
   }
   return false;

@@ -25,10 +25,11 @@ enum class DefaultScope : uint8_t {
   kHttp,
   kKit,
   kDefaultFaults,  // faults.defaults is true
+  kVaried,         // workload.vary is true
 };
-inline constexpr std::array kScopesOfSources{DefaultScope::kExec, DefaultScope::kJsonFaults,
-                                             DefaultScope::kJsonTimes, DefaultScope::kCompose,
-                                             DefaultScope::kComposeWithoutKit};
+inline constexpr std::array kScopesOfSources{
+    DefaultScope::kExec,    DefaultScope::kJsonFaults,        DefaultScope::kJsonTimes,
+    DefaultScope::kCompose, DefaultScope::kComposeWithoutKit, DefaultScope::kVaried};
 inline constexpr std::array kScopesOfServers{DefaultScope::kHttp, DefaultScope::kKit,
                                              DefaultScope::kDefaultFaults};
 

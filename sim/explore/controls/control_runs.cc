@@ -233,6 +233,9 @@ const Scenario& ControlRuns::use_seed(uint64_t seed) {
     workload.set_omitted_operations(scenario_.data.workload().omitted_operations());
     workload.set_max_value_bytes(0);
   }
+  // A lull could keep a control from the operations that it needs.
+  resolved.data.mutable_workload()->clear_bursts();
+  resolved.data.mutable_workload()->clear_operator_percent();
   trunk_ = make_trunk(std::move(resolved), seed);
   return trunk_->scenario;
 }

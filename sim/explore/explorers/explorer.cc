@@ -7,6 +7,7 @@
 #include "sim/explore/explorers/aimed_cuts.h"
 #include "sim/explore/explorers/confirmation.h"
 #include "sim/explore/explorers/coverage.h"
+#include "sim/explore/explorers/function_trials.h"
 #include "sim/explore/explorers/planner.h"
 #include "sim/explore/explorers/shared_start.h"
 #include "sim/explore/explorers/time_shares.h"
@@ -18,12 +19,16 @@ namespace seedbed {
 namespace {
 
 constexpr std::array<std::string_view, kStrategies> kStrategyNames{
-    "uniform", "dense", "pct", "pos", "branch", "crash-points", "mutate", "auto"};
+    "uniform", "dense", "pct", "pos", "branch", "crash-points", "mutate", "auto", "functions"};
 
 // What it costs to start, restore and judge a run, in events.
 constexpr double kCostOfATrial = 2000;
 // How many times as long an event takes if steps are watched.
 constexpr double kCostOfWatching = 1.4;
+
+// The share of `auto` for faults in functions. The easy bugs come first.
+constexpr uint64_t kTrialsBeforeFunctions = 4;
+constexpr uint64_t kTrialsPerFunctionTrial = 4;
 
 double cost_of(uint64_t events) { return kCostOfATrial + static_cast<double>(events); }
 
@@ -79,6 +84,8 @@ class Explorer::State {
         confirmation_(runner) {
     if (strategy == Strategy::kAuto && subject_of(scenario).shares_starts)
       shared_start_.emplace(scenario, runner, brancher_);
+    if (strategy == Strategy::kFunctions || (shared_start_ && has_function_trials(scenario)))
+      functions_.emplace(scenario, runner, brancher_);
   }
 
   void learn_from(const explore::ControlRecord& calm) {
@@ -89,6 +96,8 @@ class Explorer::State {
     seed_ = seed;
     cut_ = cuts_ ? cuts_->plan(seed) : std::nullopt;
     if (cut_) return *(trial_ = std::make_shared<const Trial>(*cut_));
+    if (are_functions_due())
+      return *(trial_ = std::make_shared<const Trial>(functions_->plan(seed)));
     // Only `mutate` can follow near misses, so servers that record them give it every other trial.
     shares_start_ = shared_start_ && (!shared_start_->has_near_misses() || !shares_start_);
     trial_ = std::make_shared<const Trial>(shares_start_ ? shared_start_->plan(seed)
@@ -98,6 +107,8 @@ class Explorer::State {
 
   TrialResult run() {
     if (cut_) return with_obstacle(account_unwatched(cuts_->run(*cut_)));
+    if (trial_->strategy == Strategy::kFunctions)
+      return with_obstacle(account_unwatched(functions_->run(*trial_)));
     if (shares_start_) return with_obstacle(account_unwatched(shared_start_->run(*trial_)));
     if (trial_->strategy == Strategy::kUniform)
       return account_unwatched({.result = runner_.run(scenario_, seed_)});
@@ -105,6 +116,11 @@ class Explorer::State {
   }
 
  private:
+  bool are_functions_due() {
+    if (!functions_ || strategy_ == Strategy::kFunctions) return functions_.has_value();
+    return ++trials_ > kTrialsBeforeFunctions && trials_ % kTrialsPerFunctionTrial == 0;
+  }
+
   Strategy due() const {
     if (strategy_ != Strategy::kAuto) return strategy_;
     return shared_start_ ? Strategy::kMutate : shares_.next();
@@ -170,6 +186,8 @@ class Explorer::State {
   TimeShares shares_;
   Confirmation confirmation_;
   std::optional<SharedStart> shared_start_;
+  std::optional<FunctionTrials> functions_;
+  uint64_t trials_ = 0;  // apart from aimed cuts
   std::optional<AimedCuts> cuts_;
   std::optional<Trial> cut_;  // if one was planned last
   std::shared_ptr<const Trial> trial_;

@@ -33,10 +33,11 @@ enum class Strategy : uint8_t {
   kCrashPoints,  // a crash at each step of a short run
   kMutate,       // changes the faults of the runs that came closest
   kAuto,         // see time_shares.h and, for real servers, shared_start.h
+  kFunctions,    // real servers pause or die as a thread enters a function
 };
-inline constexpr size_t kStrategies = 8;
+inline constexpr size_t kStrategies = 9;
 
-// "uniform", "dense", "pct", "pos", "branch", "crash-points", "mutate", "auto".
+// "uniform", "dense", "pct", "pos", "branch", "crash-points", "mutate", "auto", "functions".
 std::string_view to_string(Strategy strategy);
 std::optional<Strategy> strategy_named(std::string_view name);
 

@@ -17,6 +17,7 @@
 #include "sim/guest/code/dwarf_index.h"
 #include "sim/guest/code/elf_file.h"
 #include "sim/guest/code/go_table.h"
+#include "sim/guest/code/own_functions.h"
 #include "sim/guest/code/unwinder.h"
 
 namespace seedbed::guest::code {
@@ -35,8 +36,9 @@ class Binary {
   const Unwinder& unwinder() { return unwinder_ ? *unwinder_ : unwinder_.emplace(file, go()); }
 
   const ElfFile file;
-  std::shared_ptr<const CodeTable> table;     // null until code_table_of() needs it
-  std::map<std::string_view, bool> runtimes;  // whether it holds them, as far as that was asked
+  std::shared_ptr<const CodeTable> table;         // null until code_table_of() needs it
+  std::shared_ptr<const OwnFunctions> functions;  // null until own_functions_in() needs it
+  std::map<std::string_view, bool> runtimes;      // whether it holds them, as far as that was asked
   std::optional<std::vector<ChangedByte>> trapped_queries;  // see processor/queries.h
 
  private:

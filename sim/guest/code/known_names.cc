@@ -109,6 +109,24 @@ bool is_library_source(std::string_view path) {
   return path.starts_with("/rustc/") || has("/rustlib/src/") || (has("/include/") && has("/c++/"));
 }
 
+bool is_standard_library(std::string_view soname) {
+  return is_runtime_library(soname) ||
+         begins_with_any(soname, {"libstdc++.", "libc++.", "libc++abi.", "libstd-"});
+}
+
+bool is_symbol_of_standard_library(std::string_view mangled) {
+  return begins_with_any(mangled, {"_ZSt", "_ZNSt", "_ZNKSt", "_ZNSa", "_ZN9__gnu_cxx",
+                                   "_ZNK9__gnu_cxx", "__rust_", "__rdl_"});
+}
+
+bool is_function_of_standard_library(std::string_view name) {
+  // In "<str as core::fmt::Display>::fmt", only a type with a path can be the program's.
+  if (const size_t as = name.find(" as "); as != name.npos && name.find("::") > as)
+    name.remove_prefix(as + std::string_view(" as ").size());
+  name.remove_prefix(std::min(name.find_first_not_of("<&"), name.size()));
+  return begins_with_any(name, {"std::", "core::", "alloc::", "hashbrown::", "__rustc"});
+}
+
 bool is_go_sync_function(std::string_view name) {
   return name.starts_with("sync.") || name.starts_with("sync/") ||
          name.starts_with("internal/sync.");

@@ -29,4 +29,10 @@ bool is_go_runtime_function(std::string_view name);
 bool is_library_source(std::string_view path);
 bool is_go_sync_function(std::string_view name);
 
+// True for the code of those runtimes and standard libraries, in which no fault begins. A function
+// of C++ is known by its symbol, and one of Rust by its name in the source.
+bool is_standard_library(std::string_view soname);
+bool is_symbol_of_standard_library(std::string_view mangled);
+bool is_function_of_standard_library(std::string_view name);
+
 }  // namespace seedbed::guest::code

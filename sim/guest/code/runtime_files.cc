@@ -1,5 +1,8 @@
 #include "sim/guest/code/runtime_files.h"
 
+#include <fmt/format.h>
+#include <fnmatch.h>
+
 #include <algorithm>
 
 #include "sim/guest/code/binary.h"
@@ -72,6 +75,14 @@ bool is_interpreter_binary(const std::string& path) {
               has_entry_named(binary.file.relocations(), &code::Relocation::symbol,
                               runtime.entry_points));
     });
+  });
+}
+
+bool is_library_of_interpreter(const std::string& path) {
+  return std::ranges::any_of(known_runtimes(), [&](const KnownRuntime& runtime) {
+    const std::string pattern = fmt::format("*/@({})/*.so?(.*)", runtime.library_folders);
+    return !runtime.library_folders.empty() &&
+           fnmatch(pattern.c_str(), path.c_str(), FNM_EXTMATCH) == 0;
   });
 }
 

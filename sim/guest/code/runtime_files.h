@@ -21,6 +21,8 @@ bool uses_runtime(pid_t thread, const RuntimeFilter& filter);
 
 // True if the host's file at `path` holds or launches an interpreter or a virtual machine.
 bool is_interpreter_binary(const std::string& path);
+// True if a program knows a shared library in the folders of an interpreter under that `path`.
+bool is_library_of_interpreter(const std::string& path);
 // The runtime in the host's file at `path` whose own code gets no stalls; null if there is none.
 const KnownRuntime* runtime_without_stalls_in(const std::string& path);
 // The same for a runtime that gets no breakpoints at all.

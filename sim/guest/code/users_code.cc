@@ -23,20 +23,11 @@ std::string_view downloaded_module_of(std::string_view file) {
 
 std::vector<code::AddressRange> users_functions_in(code::Binary& binary) {
   const code::GoTable& go = binary.go();
-  const std::string_view main = file_of_go_function(go, "main.main");
-  const std::string_view runtime = file_of_go_function(go, "runtime.main");
-  const std::string_view root = runtime.substr(0, runtime.rfind("runtime/"));
-  const auto top_folder = [](std::string_view file) { return file.substr(0, file.find('/')); };
-  const auto is_users = [&](std::string_view file) {
-    if (!file.ends_with(".go") || file.find("/vendor/") != std::string_view::npos ||
-        downloaded_module_of(file) != downloaded_module_of(main))
-      return false;
-    // With -trimpath, the files of Go have no common folder, and others begin with their module.
-    return root.empty() ? top_folder(file) == top_folder(main) : !file.starts_with(root);
-  };
+  const code::GoOrigins origins(go);
   std::vector<code::AddressRange> ranges;
   for (const code::GoFunction& function : go.functions()) {
-    if (!is_users(go.file_at(function, function.begin))) continue;
+    if (origins.of(go.file_at(function, function.begin)) != code::GoOrigins::Origin::kMainModule)
+      continue;
     if (const std::optional<uint64_t> offset = binary.file.offset_of_code(function))
       ranges.push_back({*offset, *offset + function.size()});
   }
@@ -44,6 +35,24 @@ std::vector<code::AddressRange> users_functions_in(code::Binary& binary) {
 }
 
 }  // namespace
+
+code::GoOrigins::GoOrigins(const GoTable& go) : main_(file_of_go_function(go, "main.main")) {
+  const std::string_view runtime = file_of_go_function(go, "runtime.main");
+  root_ = runtime.substr(0, runtime.rfind("runtime/"));
+}
+
+// With -trimpath, the files of Go have no common folder. Other files begin with their module, whose
+// first element has a dot unless it is the main one.
+code::GoOrigins::Origin code::GoOrigins::of(std::string_view file) const {
+  const auto top_folder = [](std::string_view path) { return path.substr(0, path.find('/')); };
+  const bool is_like_main = top_folder(file) == top_folder(main_);
+  const bool is_of_go = root_.empty() ? !is_like_main && top_folder(file).find('.') == file.npos
+                                      : file.starts_with(root_);
+  if (is_of_go || !file.ends_with(".go")) return Origin::kGo;
+  const bool is_main = file.find("/vendor/") == file.npos && (!root_.empty() || is_like_main) &&
+                       downloaded_module_of(file) == downloaded_module_of(main_);
+  return is_main ? Origin::kMainModule : Origin::kOtherModule;
+}
 
 std::vector<code::AddressRange> users_go_code_in(const std::string& path) {
   std::vector<code::AddressRange> ranges;

@@ -7,8 +7,8 @@
 #include <system_error>
 #include <utility>
 
-#include "sim/child/runtimes.h"
 #include "sim/child/variables.h"
+#include "sim/guest/code/runtime_files.h"
 
 namespace seedbed::guest {
 namespace {
@@ -35,10 +35,7 @@ bool file_name_fits(const std::string& path, const char* pattern) {
 }  // namespace
 
 bool is_covered_by_default(const std::string& path) {
-  for (const KnownRuntime& runtime : known_runtimes()) {
-    const std::string libraries = fmt::format("*/@({})/*.so?(.*)", runtime.library_folders);
-    if (!runtime.library_folders.empty() && path_fits(path, libraries.c_str())) return false;
-  }
+  if (is_library_of_interpreter(path)) return false;
   if (path_fits(path, kSystemToolPaths)) return !file_name_fits(path, kShellToolNames);
   return !path_fits(path, kSystemLibraryPaths);
 }

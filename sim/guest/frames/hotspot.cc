@@ -116,6 +116,12 @@ std::string HotSpot::name_of(Address method) const {
                                                         "ConstMethod::_name_index"));
 }
 
+std::string HotSpot::name_of_class(Address type) const {
+  std::string name = symbol(field(type, "Klass::_name"));
+  std::ranges::replace(name, '/', '.');
+  return name;
+}
+
 bool HotSpot::is_library(Address type) const {
   constexpr std::string_view kPackages[] = {"java/", "javax/", "jdk/", "sun/", "com/sun/"};
   const std::string name = symbol(field(type, "Klass::_name"));
@@ -169,12 +175,10 @@ int HotSpot::line_of(Address method, int64_t index) const {
 
 ScriptFrame HotSpot::frame_at(Address method, int64_t index) const {
   const Address constants = constants_of(method);
-  std::string type = symbol(field(class_of(method), "Klass::_name"));
-  std::ranges::replace(type, '/', '.');
   const std::string name = name_of(method);
   const std::string file =
       constant(constants, field<uint16_t>(constants, "ConstantPool::_source_file_name_index"));
-  return {.function = type + "." + name,
+  return {.function = name_of_class(class_of(method)) + "." + name,
           .file = file,
           .line = line_of(method, index),
           .is_library = name.empty() || is_library(class_of(method))};

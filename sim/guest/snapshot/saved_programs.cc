@@ -36,7 +36,8 @@ SavedPrograms::SavedPrograms(SavedFiles& files, size_t max_bytes, size_t bytes_a
     for (const auto& process : kernel->processes) {
       if (process->status) continue;
       // Otherwise each branch would read the same tables and symbols for its stall.
-      if (kernel->instruments != nullptr && kernel->instruments->stalls().plan().is_aimed)
+      if (kernel->instruments != nullptr && (kernel->instruments->stalls().plan().is_aimed ||
+                                             kernel->port->function_port() != nullptr))
         kernel->instruments->fill_caches(*kernel->threads_of(*process).front());
       processes_.emplace_back(*kernel, *process);
     }

@@ -5,7 +5,6 @@
 #include <algorithm>
 
 #include "sim/core/hash.h"
-#include "sim/guest/code/binary.h"
 #include "sim/guest/code/runtime_files.h"
 #include "sim/guest/code/symbols.h"
 #include "sim/guest/code/users_code.h"
@@ -26,41 +25,9 @@ constexpr uint32_t kMaxTrapsOfRound = 100'000;
 // Long enough for another request to arrive, and for its thread to ask for the GIL after 5 ms.
 constexpr Duration kStallWithGil = std::chrono::milliseconds(50);
 
-// With these calls a runtime schedules its threads, or prepares them.
-bool is_housekeeping(std::string_view call) {
-  constexpr std::string_view kPrefixes[] = {
-      "futex",  "epoll_",          "nanosleep", "sched_",    "clock_get", "rt_sig",
-      "tgkill", "getpid",          "gettid",    "getsock",   "setsock",   "getpeer",
-      "rseq",   "set_robust_list", "prctl",     "getrusage", "exit",      "sigaltstack"};
-  return std::ranges::any_of(kPrefixes, [&](auto prefix) { return call.starts_with(prefix); });
-}
-
 // An interpreter loads its classes and modules with these. Its lines are better places.
 bool only_reads_file(std::string_view call) {
   return call == "pread64" || call == "lseek" || call.find("stat") != std::string_view::npos;
-}
-
-bool runs_interpreter(const Thread& thread) {
-  return uses_runtime(thread.tracee.id(),
-                      [](const KnownRuntime& runtime) { return runtime.is_interpreter; });
-}
-
-// The entries of all versions of a function of the C library.
-std::vector<Watchpoint> entries_in_c_library(const Thread& thread, std::string_view function) {
-  std::vector<Watchpoint> entries;
-  for (const CodeMapping& mapping : code_mappings_of(thread.tracee.id())) {
-    if (mapping.path.empty()) continue;
-    code::with_binary(mapping.path, [&](const code::Binary& binary) {
-      const std::string_view name = binary.file.soname();
-      if (!name.starts_with("libc.") && !name.starts_with("libpthread.")) return;
-      for (const code::Symbol& symbol : binary.file.function_symbols()) {
-        if (symbol.name != function || entries.size() == arch::kDebugRegisters) continue;
-        if (const std::optional<uint64_t> offset = binary.file.offset_of_code(symbol))
-          entries.push_back({mapping.begin + *offset - mapping.offset});
-      }
-    });
-  }
-  return entries;
 }
 
 }  // namespace
@@ -124,60 +91,36 @@ bool AimedPlaces::is_target(uint64_t place, uint32_t max_visits) {
   return ++round_.visits[place] <= max_visits && kernel_.port->aimed_stall()->counts_to_target();
 }
 
-void AimedPlaces::watch(Thread& thread, const std::vector<Watchpoint>& points) {
-  std::vector<Address> addresses;
-  addresses.reserve(points.size());
-  for (const Watchpoint& point : points) addresses.push_back(point.address);
-  // The search for spin loops has the first right to the registers.
-  if (!has_registers_ || !thread.spin_watch.sites.empty() ||
-      addresses == thread.spin_watch.addresses)
-    return;
-  thread.spin_watch.addresses = std::move(addresses);
-  if (arch::set_watchpoints(thread.tracee.id(), points)) return;
-  arch::set_watchpoints(thread.tracee.id(), {});
-  thread.spin_watch.addresses.clear();
-  has_registers_ = false;
-  kernel_.port->report(
-      Limitation::kBreakpoints,
-      "this machine has no debug registers, so Python and Java stall only at system calls");
-}
-
 void AimedPlaces::before_stretch(Thread& thread) {
   if (is_counting()) {
     LineFollower* const follower = program_of(thread).follower.get();
     if (follower != nullptr && round_.traps < kMaxTrapsOfRound)
-      watch(thread, follower->begin_stretch(thread.tracee).watched);
+      registers_.watch(thread, follower->begin_stretch(thread.tracee).watched);
   } else if (thread.id == round_.thread_with_gil && kernel_.port->aimed_stall() != nullptr) {
-    follow_gil(thread);
+    registers_.watch(thread, watchpoints_of_gil(thread, round_.has_dropped_gil));
   }
-}
-
-// CPython signals a condition variable when it drops the GIL. When the thread next locks a mutex,
-// it has neither the GIL nor the mutex that guards it.
-void AimedPlaces::follow_gil(Thread& thread) {
-  watch(thread, entries_in_c_library(
-                    thread, round_.has_dropped_gil ? "pthread_mutex_lock" : "pthread_cond_signal"));
 }
 
 void AimedPlaces::at_trap(Thread& thread) {
   const AimedStall* const stall = kernel_.port->aimed_stall();
   if (stall != nullptr && thread.id == round_.thread_with_gil) {
-    if (!std::exchange(round_.has_dropped_gil, true)) return follow_gil(thread);
+    if (!std::exchange(round_.has_dropped_gil, true))
+      return registers_.watch(thread, watchpoints_of_gil(thread, round_.has_dropped_gil));
     round_.thread_with_gil = 0;
-    watch(thread, {});
+    registers_.watch(thread, {});
     return stalls_.begin(thread, stall->length, "without the GIL");
   }
-  if (!is_counting() || ++round_.traps > kMaxTrapsOfRound) return watch(thread, {});
+  if (!is_counting() || ++round_.traps > kMaxTrapsOfRound) return registers_.watch(thread, {});
   const Program& program = program_of(thread);
-  if (program.follower == nullptr) return watch(thread, {});
+  if (program.follower == nullptr) return registers_.watch(thread, {});
   const LineFollower::Step step = program.follower->at_trap(thread.tracee);
-  watch(thread, step.watched);
+  registers_.watch(thread, step.watched);
   if (step.line == 0) return;
   round_.last_line[thread.id] = step.line;
   if (std::exchange(round_.line_of_frame[step.frame], step.line) == step.line ||
       !is_target(step.line, kNumberedVisitsOfLine))
     return;
-  watch(thread, {});
+  registers_.watch(thread, {});
   if (!program.is_python) return stalls_.begin(thread, stall->length, "");
   round_.thread_with_gil = thread.id;
   stalls_.begin(thread, std::min(stall->length, kStallWithGil), "");
@@ -200,7 +143,7 @@ void AimedPlaces::at_site(Thread& thread, const Breakpoints::Hit& hit) {
 
 void AimedPlaces::at_call(Thread& thread, std::string_view call) {
   if (!is_counting() || is_housekeeping(call)) return;
-  if (only_reads_file(call) && program_of(thread).follower != nullptr && has_registers_) return;
+  if (only_reads_file(call) && program_of(thread).follower != nullptr && registers_.exist()) return;
   if (is_target(hash_bytes(call, round_.last_line[thread.id]), kNumberedVisitsOfCall))
     stalls_.begin(thread, kernel_.port->aimed_stall()->length, fmt::format("before {}", call));
 }

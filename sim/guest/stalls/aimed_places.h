@@ -13,11 +13,11 @@
 #include <string>
 #include <string_view>
 #include <utility>
-#include <vector>
 
 #include "sim/guest/frames/line_follower.h"
 #include "sim/guest/kernel.h"
 #include "sim/guest/stalls/breakpoints.h"
+#include "sim/guest/stalls/interpreters.h"
 #include "sim/guest/stalls/stalls.h"
 
 namespace seedbed::guest {
@@ -65,13 +65,11 @@ class AimedPlaces {
   Program& program_of(const Thread& thread);
   // True if this visit is the place of the stall.
   bool is_target(uint64_t place, uint32_t max_visits);
-  void follow_gil(Thread& thread);
-  void watch(Thread& thread, const std::vector<Watchpoint>& points);
 
   Kernel& kernel_;
   Stalls& stalls_;
   Round round_;
-  bool has_registers_ = true;
+  StallRegisters registers_{kernel_};
 };
 
 }  // namespace seedbed::guest

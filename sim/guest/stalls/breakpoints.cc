@@ -37,6 +37,12 @@ class PageEditor {
     if (load(site) && equals_file_) write(site, kBreakpoint);
   }
 
+  // For a page that may have other breakpoints already.
+  void add_breakpoint(const CodeSite& site) {
+    if (load(site) && bytes_[site.offset % kPageBytes] == static_cast<char>(site.first_byte))
+      write(site, kBreakpoint);
+  }
+
   void clear_breakpoint(const CodeSite& site) {
     if (load(site) && bytes_[site.offset % kPageBytes] == kBreakpoint)
       write(site, static_cast<char>(site.first_byte));
@@ -123,6 +129,7 @@ void clear_breakpoints(const Tracee& tracee, const Breakpoints::Module& module) 
     // A block that another process has reached still has its breakpoint in this one.
     for (const CodeSite& site : sites) editor.clear_breakpoint(site);
   }
+  for (const uint32_t index : module.entries) editor.clear_breakpoint(sites[index]);
   editor.flush();
 }
 
@@ -143,7 +150,7 @@ bool Breakpoints::scan(const Tracee& tracee, const std::function<void(Module&)>&
     Module& module = modules_.emplace_back(Module{.mapping = mapping});
     select(module);
     if (module.stall_sites.empty() && module.reached.empty() && module.awaited == nullptr &&
-        module.watched.empty()) {
+        module.watched.empty() && module.functions == nullptr) {
       module.table = nullptr;
       continue;
     }
@@ -164,9 +171,37 @@ void Breakpoints::remove(const Tracee& tracee, Address begin, uint64_t size, Rea
     module.stall_sites.clear();
     module.awaited = nullptr;
     module.watched = {};
+    module.functions = nullptr;
+    module.entries.clear();
     instructions_.clear();
   }
   if (reason == Reason::kReplaced) needs_scan |= std::erase_if(modules_, is_affected) > 0;
+}
+
+// A former entry keeps its breakpoint until the next hit, since a stall or coverage may need it.
+void Breakpoints::set_entries(
+    const Tracee& tracee, uint64_t round,
+    const std::function<std::set<uint32_t>(const OwnFunctions&)>& select) {
+  for (Module& module : modules_) {
+    if (module.functions == nullptr || std::exchange(module.round_of_entries, round) == round)
+      continue;
+    const std::set<uint32_t> earlier = std::exchange(module.entries, select(*module.functions));
+    std::optional<PageEditor> editor;
+    for (const uint32_t index : module.entries) {
+      if (earlier.contains(index)) continue;
+      if (!editor) editor.emplace(tracee, module.mapping);
+      editor->add_breakpoint(module.table->sites[index]);
+    }
+    if (editor) editor->flush();
+  }
+}
+
+bool Breakpoints::is_entry(const Hit& hit) {
+  return hit.module->entries.contains(hit.code - hit.module->table->sites.data());
+}
+
+void Breakpoints::forget_entry(const Hit& hit) {
+  modules_[hit.module - modules_.data()].entries.erase(hit.code - hit.module->table->sites.data());
 }
 
 std::optional<Breakpoints::Hit> Breakpoints::find(Address address) {
@@ -218,8 +253,8 @@ void Breakpoints::lift(const Tracee& tracee, const Hit& hit) {
 }
 
 void Breakpoints::restore(const Tracee& tracee, const Hit& hit) {
-  CHECK(hit.site != nullptr && hit.site->state != StallSite::kArmed);
-  hit.site->state = StallSite::kArmed;
+  CHECK(hit.site == nullptr ? is_entry(hit) : hit.site->state != StallSite::kArmed);
+  if (hit.site != nullptr) hit.site->state = StallSite::kArmed;
   tracee.write_code(hit.address, kBreakpoint);
 }
 

@@ -1,5 +1,5 @@
-// Breakpoints: the int3 instructions in one address space, for stalls and for coverage. A fork
-// copies them, so it copies this object.
+// Breakpoints: the int3 instructions in one address space, for stalls, for coverage and for faults
+// in functions. A fork copies them, so it copies this object.
 //
 // Only private, read-only mappings of files get breakpoints, and only in pages that still equal the
 // file. A site that is hit too often rests, so that hot code costs little.
@@ -10,6 +10,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <vector>
@@ -23,6 +24,8 @@
 namespace seedbed::guest {
 
 struct HotSpotLayout;
+struct OwnFunctions;
+class ScriptFunctions;
 
 class Breakpoints {
  public:
@@ -49,6 +52,10 @@ class Breakpoints {
     // Unless null, it has no stall sites yet, but breakpoints at these starts of its table.
     const std::vector<uint32_t>* awaited = nullptr;
     std::span<const uint32_t> watched = {};  // further sites, whose first hit goes to the TestGate
+    // For the FunctionWatch. Unless null, the module has a table.
+    std::shared_ptr<const OwnFunctions> functions = nullptr;
+    std::set<uint32_t> entries = {};  // the indices of the sites that have breakpoints for it
+    uint64_t round_of_entries = 0;
   };
 
   struct Hit {
@@ -65,6 +72,14 @@ class Breakpoints {
   // the program has the right to change them.
   enum class Reason { kReplaced, kMayChange };
   void remove(const Tracee& tracee, Address begin, uint64_t size, Reason reason);
+
+  // Gives each module with `functions` the entries that `select` returns, unless it has those of
+  // that round.
+  void set_entries(const Tracee& tracee, uint64_t round,
+                   const std::function<std::set<uint32_t>(const OwnFunctions&)>& select);
+  static bool is_entry(const Hit& hit);
+  // The site is an entry no longer, but keeps its breakpoint.
+  void forget_entry(const Hit& hit);
 
   // The site at `address`, whose block has now run. The table decides, so that a breakpoint is also
   // recognised if the program has saved it and written it back.
@@ -93,6 +108,10 @@ class Breakpoints {
   std::optional<bool> is_go_test;   // known once its threads may stall
   bool awaits_go_test = false;      // it has yet to reach one of the `test_starts`
   bool may_be_initializing = true;  // it cannot have passed a start of concurrency unseen
+  // The functions of its Java or Python, as they were last read; may be null.
+  std::shared_ptr<const ScriptFunctions> script;
+  Duration next_reading_of_script{};  // if a function is missing
+  int readings_of_script = 0;
 
  private:
   std::optional<Hit> find(Address address);

@@ -11,6 +11,7 @@
 #include "sim/core/check.h"
 #include "sim/core/hash.h"
 #include "sim/guest/code/next_instruction.h"
+#include "sim/guest/code/own_functions.h"
 #include "sim/guest/code/runtime_files.h"
 #include "sim/guest/coverage/block_watcher.h"
 #include "sim/guest/stalls/generated_code.h"
@@ -53,7 +54,9 @@ bool runs_go_test(const Thread& thread) {
 
 std::shared_ptr<Instruments> Instruments::make(Kernel& kernel) {
   const StallPlan plan = StallExperiment::plan_instead_of(kernel.port->stall_plan());
-  if (plan.kinds == 0 && ProgramScope::inputs().block_watcher == nullptr) return nullptr;
+  if (plan.kinds == 0 && ProgramScope::inputs().block_watcher == nullptr &&
+      kernel.port->function_port() == nullptr)
+    return nullptr;
   return std::make_shared<Instruments>(kernel, plan);
 }
 
@@ -62,6 +65,11 @@ Instruments::Instruments(Kernel& kernel, const StallPlan& plan)
       stalls_(kernel, plan),
       watcher_(ProgramScope::inputs().block_watcher),
       credit_(kMaxCredit) {}
+
+std::optional<Duration> Instruments::end_of_next_stall() const {
+  const std::optional<Duration> end = stalls_.next_end();
+  return end || !functions_.holds_thread() ? end : Duration::max();
+}
 
 void Instruments::report_once(const std::string& detail) {
   if (reported_.insert(detail).second) kernel_.port->report(Limitation::kBreakpoints, detail);
@@ -72,7 +80,10 @@ void Instruments::select_sites(Breakpoints::Module& module, Breakpoints& breakpo
   module.name = std::filesystem::path(path).filename();
   if (watcher_ != nullptr) module.reached = watcher_->reached_sites(path, module.mapping.path);
   const bool for_stalls = breakpoints.has_stall_sites && !java_.leaves_out(module.mapping.path);
-  if (for_stalls || !module.reached.empty()) module.table = code_table_of(module.mapping.path);
+  if (kernel_.port->function_port() != nullptr)
+    module.functions = own_functions_in(module.mapping.path, path);
+  if (for_stalls || !module.reached.empty() || module.functions != nullptr)
+    module.table = code_table_of(module.mapping.path);
   if (!for_stalls) return;
   if (!module.table->obstacle.empty())
     report_once(fmt::format("no thread stalls in {}: {}", module.name, module.table->obstacle));
@@ -114,7 +125,8 @@ void Instruments::select_sites(Breakpoints::Module& module, Breakpoints& breakpo
 
 void Instruments::fill_caches(const Thread& thread) const {
   if (stalls_.plan().is_aimed) return aimed_.fill_caches(thread);
-  if (stalls_.plan().kinds != 0) stalls_.fill_caches(thread);
+  if (stalls_.plan().kinds != 0 || kernel_.port->function_port() != nullptr)
+    stalls_.fill_caches(thread);
   if ((stalls_.plan().kinds & kStallsInCode) == 0) return;
   for (const CodeMapping& code : code_mappings_of(thread.tracee.id())) {
     if (!code.path.empty() && !code.may_change && !java_.leaves_out(code.path))
@@ -135,7 +147,8 @@ void Instruments::update_breakpoints(const Thread& thread) {
     breakpoints.needs_scan = true;
   }
   const auto select = [&](Breakpoints::Module& module) { select_sites(module, breakpoints); };
-  if (breakpoints.needs_scan && (breakpoints.has_stall_sites || watcher_ != nullptr) &&
+  if (breakpoints.needs_scan &&
+      (breakpoints.has_stall_sites || watcher_ != nullptr || functions_.watches(thread)) &&
       !breakpoints.scan(thread.tracee, select))
     report_once("this machine refuses writes to code through /proc/PID/mem");
   if (breakpoints.may_be_initializing && breakpoints.is_shared)
@@ -164,6 +177,7 @@ std::optional<Stop> Instruments::before_stretch(Thread& thread) {
   if (!thread.raised && StallExperiment::holds(kernel_, thread)) return std::nullopt;
   update_breakpoints(thread);
   const std::string_view call = std::exchange(thread.last_call, {});
+  if (functions_.before_stretch(thread)) return std::nullopt;
   java_.before_stretch(thread, call);
   if (stalls_.plan().is_aimed) {
     aimed_.before_stretch(thread);
@@ -189,7 +203,8 @@ std::optional<Stop> Instruments::before_stretch(Thread& thread) {
 std::optional<Stop> Instruments::step_for_walk(Thread& thread) {
   const Address next = thread.tracee.registers().instruction_pointer();
   const std::optional<Breakpoints::Hit> hit = thread.process.breakpoints->hit_at(next);
-  if (hit && hit->site == nullptr && thread.tracee.read_available(next, 1) == "\xcc")
+  if (hit && hit->site == nullptr && !Breakpoints::is_entry(*hit) &&
+      thread.tracee.read_available(next, 1) == "\xcc")
     lift_for_good(thread, *hit);
   return step_once(thread.tracee);
 }
@@ -198,7 +213,7 @@ std::optional<Stop> Instruments::step_without_visit(Thread& thread) {
   thread.stalled_at = 0;
   const std::optional<Breakpoints::Hit> hit =
       thread.process.breakpoints->hit_at(thread.tracee.registers().instruction_pointer());
-  if (!hit || hit->site == nullptr) return step_for_walk(thread);
+  if (!hit || (hit->site == nullptr && !Breakpoints::is_entry(*hit))) return step_for_walk(thread);
   Breakpoints::lift(thread.tracee, *hit);
   const std::optional<Stop> stop = step_once(thread.tracee);
   Breakpoints::restore(thread.tracee, *hit);
@@ -212,6 +227,7 @@ void Instruments::at_call(Thread& thread) {
   if (!changes_only_memory(call)) {
     thread.last_call = name;
     if (kernel_.calls % kCallsPerCredit == 0) credit_ = std::min(credit_ + 1, kMaxCredit);
+    if (functions_.at_call(thread, name)) return;
   }
   if (!stalls_.applies(StallPlan::kCalls) || thread.process.breakpoints->awaits_go_test) return;
   if (!stalls_.plan().is_aimed) {
@@ -223,6 +239,7 @@ void Instruments::at_call(Thread& thread) {
 }
 
 std::optional<Stop> Instruments::at_trap(Thread& thread) {
+  if (functions_.at_trap(thread)) return std::nullopt;
   if (!stalls_.plan().is_aimed) return java_.at_trap(thread);
   aimed_.at_trap(thread);
   return std::nullopt;
@@ -274,13 +291,15 @@ void Instruments::choose_stall_at(Thread& thread, const Breakpoints::Hit& hit) {
   const Duration length =
       stalls_.choose({hit.module->table->is_go ? std::string_view("any") : thread.lineage, place})
           .length;
-  if (length > Duration::zero()) stalls_.begin(thread, length, "");
+  length > Duration::zero() ? stalls_.begin(thread, length, "", hit.address)
+                            : stalls_.join(thread, hit.address);
 }
 
 std::optional<Stop> Instruments::at_breakpoint(Thread& thread, const Breakpoints::Hit& hit) {
   CHECK(thread.tracee.registers().instruction_pointer() == hit.address);
   if (std::ranges::binary_search(hit.module->watched, hit.code - hit.module->table->sites.data()))
     kernel_.test_gate->note_goroutine_or_timer();
+  if (Breakpoints::is_entry(hit) && functions_.at_entry(thread, hit)) return std::nullopt;
   if (hit.site == nullptr) {
     lift_for_good(thread, hit);
     return std::nullopt;

@@ -1,5 +1,6 @@
-// Instruments: the stalls and breakpoints of one node. A node has them only in a run with stalls or
-// coverage. Its filter then also stops the calls that change memory or the signal mask.
+// Instruments: the stalls and breakpoints of one node. A node has them only in a run with stalls,
+// coverage or faults in functions. Its filter then also stops the calls that change memory or the
+// signal mask.
 //
 // A stop at a breakpoint or at such a call is no step, and takes no virtual time. So a run in which
 // no stall is chosen equals the run without instruments.
@@ -12,6 +13,7 @@
 #include "sim/guest/kernel.h"
 #include "sim/guest/stalls/aimed_places.h"
 #include "sim/guest/stalls/breakpoints.h"
+#include "sim/guest/stalls/function_watch.h"
 #include "sim/guest/stalls/java_stalls.h"
 #include "sim/guest/stalls/stalls.h"
 
@@ -26,6 +28,10 @@ class Instruments {
   Instruments(Kernel& kernel, const StallPlan& plan);
 
   Stalls& stalls() { return stalls_; }
+  FunctionWatch& functions() { return functions_; }
+
+  // Nothing if no thread is stalled, or held in a function.
+  std::optional<Duration> end_of_next_stall() const;
 
   // Each of these may stall the thread, which then has Thread::held_until. Those that step it
   // return the stop, if one has come first.
@@ -64,6 +70,7 @@ class Instruments {
   Stalls stalls_;
   JavaStalls java_{kernel_, stalls_};
   AimedPlaces aimed_{kernel_, stalls_};  // only for a plan that is aimed
+  FunctionWatch functions_{kernel_};
   BlockWatcher* watcher_;
   int64_t credit_;  // the hits that the node can afford; it earns more with its calls
   std::set<std::string> reported_;

@@ -17,6 +17,7 @@ struct StallPlan {
   Duration longest{};         // in this run
   Duration limit{};           // in any run of the scenario
   bool is_aimed = false;      // the Port's AimedStall decides, instead of choices
+  bool joins = false;  // a thread that reaches a site where another is stalled may wait with it
 };
 
 }  // namespace seedbed::guest

@@ -40,18 +40,6 @@ bool is_in_system_library(const SourcePlace& place) {
          place.binary.starts_with("libpthread");
 }
 
-// The frames in Java or Python; only the user's, if there are any.
-std::vector<ScriptFrame> script_frames_of(const Thread& thread, const std::vector<Frame>& native) {
-  const std::shared_ptr<const HotSpotLayout>& jvm = thread.process.breakpoints->jvm;
-  std::vector<ScriptFrame> frames =
-      jvm == nullptr ? python_frames_of(thread.tracee, native, kScriptFramesSearchedForStall)
-                     : java_frames_of(HotSpot(*jvm, thread.tracee), thread.tracee.registers(),
-                                      kScriptFramesSearchedForStall);
-  if (!std::ranges::all_of(frames, &ScriptFrame::is_library))
-    std::erase_if(frames, [](const ScriptFrame& frame) { return frame.is_library; });
-  return frames;
-}
-
 // Begins with the user's native code that the script has called, if that has lines.
 std::string place_in_script(const Kernel& kernel, const std::vector<Frame>& native,
                             const std::vector<ScriptFrame>& script) {
@@ -69,7 +57,30 @@ std::string place_in_script(const Kernel& kernel, const std::vector<Frame>& nati
   return join_with(places, ", called from ");
 }
 
-// The innermost frames outside of standard libraries, if there are any.
+std::string who_ran(const std::map<int, std::string>& threads) {
+  if (threads.empty()) return "no other thread";
+  std::vector<std::string> names;
+  for (const auto& [id, name] : threads) {
+    if (names.size() < kMaxThreadsMeanwhile) names.push_back(name);
+  }
+  const size_t more = threads.size() - names.size();
+  return fmt::format("thread{} {}{}", threads.size() > 1 ? "s" : "", join_with(names, ", "),
+                     more > 0 ? fmt::format(" and {} more", more) : "");
+}
+
+}  // namespace
+
+std::vector<ScriptFrame> script_frames_of(const Thread& thread, const std::vector<Frame>& native) {
+  const std::shared_ptr<const HotSpotLayout>& jvm = thread.process.breakpoints->jvm;
+  std::vector<ScriptFrame> frames =
+      jvm == nullptr ? python_frames_of(thread.tracee, native, kScriptFramesSearchedForStall)
+                     : java_frames_of(HotSpot(*jvm, thread.tracee), thread.tracee.registers(),
+                                      kScriptFramesSearchedForStall);
+  if (!std::ranges::all_of(frames, &ScriptFrame::is_library))
+    std::erase_if(frames, [](const ScriptFrame& frame) { return frame.is_library; });
+  return frames;
+}
+
 std::string place_of_stall(const Kernel& kernel, const Thread& thread) {
   const std::vector<Frame> native = call_stack_of(thread.tracee, kFramesSearchedForStall);
   // The sentence is part of the run's hash.
@@ -95,19 +106,6 @@ std::string place_of_stall(const Kernel& kernel, const Thread& thread) {
     text += fmt::format(" (Seedbed cannot read the frames of {})", unread);
   return text;
 }
-
-std::string who_ran(const std::map<int, std::string>& threads) {
-  if (threads.empty()) return "no other thread";
-  std::vector<std::string> names;
-  for (const auto& [id, name] : threads) {
-    if (names.size() < kMaxThreadsMeanwhile) names.push_back(name);
-  }
-  const size_t more = threads.size() - names.size();
-  return fmt::format("thread{} {}{}", threads.size() > 1 ? "s" : "", join_with(names, ", "),
-                     more > 0 ? fmt::format(" and {} more", more) : "");
-}
-
-}  // namespace
 
 std::string users_place_of(const Kernel& kernel, const Thread& thread) {
   const std::vector<Frame> native = call_stack_of(thread.tracee, kFramesSearchedForStall);
@@ -162,11 +160,11 @@ Stalls::Choice Stalls::choose(const Point& point) {
           scramble(mix(mix(plan_.seed, key), visit))};
 }
 
-void Stalls::begin(Thread& thread, Duration length, std::string_view occasion) {
+void Stalls::begin(Thread& thread, Duration length, std::string_view occasion, Address site) {
   CHECK(length > Duration::zero() && !thread.held_until);
   const Duration now = kernel_.now();
   Duration& debt_ends = end_of_debt();
-  thread.held_until = now + length;
+  kernel_.hold(thread, now + length);
   const Duration added = now + length - std::max(last_end_, now);
   last_end_ = std::max(last_end_, now + length);
   debt_ends = std::max(debt_ends, now) + kTimePerStalledTime * std::max(added, kMinDebtOfStall);
@@ -175,7 +173,24 @@ void Stalls::begin(Thread& thread, Duration length, std::string_view occasion) {
       {thread.id, length,
        fmt::format("thread {} stalls for {}.{:03} ms {}{}in {}", lineage_and_name(thread),
                    microseconds / 1000, microseconds % 1000, occasion, occasion.empty() ? "" : " ",
-                   place_of_stall(kernel_, thread))});
+                   place_of_stall(kernel_, thread)),
+       now + length, thread.process.address_space, site});
+}
+
+void Stalls::join(Thread& thread, Address site) {
+  if (!plan_.joins) return;
+  const auto stall = std::ranges::find_if(current_, [&](const Stall& one) {
+    return one.site == site && one.address_space == thread.process.address_space &&
+           one.end > kernel_.now();
+  });
+  if (stall == current_.end()) return;
+  thread.held_until = stall->end;
+  ++stall->joined;
+}
+
+std::optional<Duration> Stalls::next_end() const {
+  if (current_.empty()) return std::nullopt;
+  return std::ranges::min(current_, {}, &Stall::end).end;
 }
 
 void Stalls::fill_caches(const Thread& thread) const { place_of_stall(kernel_, thread); }
@@ -200,8 +215,11 @@ void Stalls::report_ended() {
       return entry.second->id == stall.thread && entry.second->held_until;
     };
     if (std::ranges::any_of(kernel_.index.watched(), is_still_held)) return false;
-    kernel_.port->report_stall(
-        stall.length, fmt::format("{}; meanwhile {} ran", stall.sentence, who_ran(stall.others)));
+    std::string sentence =
+        fmt::format("{}; meanwhile {} ran", stall.sentence, who_ran(stall.others));
+    if (stall.joined > 0)
+      sentence += fmt::format(", and {} of them waited at the same place", stall.joined);
+    kernel_.port->report_stall(stall.length, sentence);
     return true;
   });
 }

@@ -9,10 +9,13 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "sim/guest/code/call_stack.h"
+#include "sim/guest/frames/script_frame.h"
 #include "sim/guest/stalls/stall_plan.h"
 
 namespace seedbed::guest {
@@ -22,6 +25,11 @@ struct Thread;
 
 // The innermost frame of `thread` that is the user's own code; empty if there is none.
 std::string users_place_of(const Kernel& kernel, const Thread& thread);
+
+// Its frames in Java or Python; only the user's, if there are any.
+std::vector<ScriptFrame> script_frames_of(const Thread& thread, const std::vector<Frame>& native);
+// Its innermost frames outside of standard libraries, if there are any, in words.
+std::string place_of_stall(const Kernel& kernel, const Thread& thread);
 
 class Stalls {
  public:
@@ -49,7 +57,13 @@ class Stalls {
   // Counts a visit, and lets the Port decide about it.
   Choice choose(const Point& point);
   // Holds `thread` where it is. The report has `occasion` before the thread's stack.
-  void begin(Thread& thread, Duration length, std::string_view occasion);
+  // `site` is the address of its breakpoint, if it has stopped at one.
+  void begin(Thread& thread, Duration length, std::string_view occasion, Address site = 0);
+  // With StallPlan::joins: if another thread is stalled at `site`, holds this one for as long. That
+  // is no choice, and adds no debt.
+  void join(Thread& thread, Address site);
+  // Nothing if no thread is stalled.
+  std::optional<Duration> next_end() const;
   // Does both for a place that is a system call. Returns true if the thread stalls.
   bool stall_at_call(Thread& thread, std::string_view place, uint64_t rarity);
 
@@ -68,6 +82,10 @@ class Stalls {
     int thread = 0;
     Duration length{};
     std::string sentence;
+    Duration end{};
+    int address_space = 0;
+    Address site = 0;
+    uint32_t joined = 0;                     // threads
     std::map<int, std::string> others = {};  // the threads that have run meanwhile
   };
 

@@ -58,7 +58,8 @@ Stop stop_from(int status) {
 
 void Tracee::proceed(int request, int signal) {
   if (std::exchange(registers_changed_, false)) registers_.store(id_);
-  mask_at_resumption_ = signal == 0 && !at_call_entry_ ? mask_ : std::nullopt;
+  const bool executes_call = at_call_entry_ && registers_.call().number >= 0;
+  mask_at_resumption_ = signal == 0 && !executes_call ? mask_ : std::nullopt;
   mask_.reset();
   trusts_mask_ = false;
   at_call_entry_ = false;

@@ -16,6 +16,34 @@ namespace {
 // Scope: the client; ordinal: the turn.
 constexpr Site kTurnSeed("workload.turn_seed", ChoiceClass::kAmbient);
 constexpr Site kTurnGap("workload.turn_gap", ChoiceClass::kAmbient);
+// Scope: all clients.
+constexpr Site kTurnMix("workload.turn_mix", ChoiceClass::kAmbient);
+
+constexpr int64_t kSmallestBurst = 8;
+constexpr int64_t kLargestBurst = 32;
+// These are parts of the time of the faults. A lull of 100 % lasts until their end.
+constexpr int64_t kMostPercentBeforeLull = 25;
+constexpr int64_t kPercentsOfLull[] = {10, 25, 100};
+
+// Makes some normal turns bursts or an operator's. Either can hide a bug that needs neither, so
+// each is missing from many runs, and in others it is rare.
+void draw_kind_of_turn(Turn& turn, const ClientPlan& plan, uint64_t bits_of_run) {
+  constexpr uint64_t kOneIn[] = {0, 0, 3, 1, 1};  // of the turns that the plan's odds select
+  uint64_t bits = turn.seed;
+  const auto next = [&] { return bits = scramble(bits + 1); };
+  const auto is_selected = [&](Ratio odds) {
+    bits_of_run = scramble(bits_of_run);
+    const uint64_t one_in = kOneIn[below(bits_of_run, std::size(kOneIn))];
+    const bool holds = odds.holds(next());
+    return below(next(), std::max<uint64_t>(one_in, 1)) == 0 && one_in > 0 && holds;
+  };
+  if (is_selected(plan.bursts)) {
+    const bool is_largest = below(next(), 2) == 0;
+    turn.burst = is_largest ? kLargestBurst : between(next(), kSmallestBurst, kLargestBurst);
+  } else {
+    turn.for_operator = is_selected(plan.operator_turns);
+  }
+}
 
 void mark(Env& env, std::string_view name, const Turn& turn = {}) {
   emit_observation(env, name, {.id = turn.number, .value = turn.is_final ? 1U : 0U});
@@ -49,12 +77,13 @@ bool may_leave_in(const Turn& turn, bool has_recorded, const ClientPlan& plan) {
 // those while the faults are prolonged, and repeated final ones.
 class TurnTaker {
  public:
-  TurnTaker(Env& env, const ClientTask& task, Duration origin, const Recorder& recorder,
+  TurnTaker(Env& env, const ClientTask& task, Duration origin, const Recorder& recorder, Lull& lull,
             const std::function<AfterTurn(const Turn&)>& take, MakeUp make_up)
       : env_(env),
         task_(task),
         plan_(task.plan),
         recorder_(recorder),
+        lull_(lull),
         take_(take),
         is_patient_(make_up == MakeUp::kPatiently),
         choices_(env.scheduler().choices()),
@@ -64,7 +93,8 @@ class TurnTaker {
 
   // Each turn has a fixed time, so that it stays where it is when the shrinker removes others. A
   // turn is left out if the client is busy or down at that time. Without gaps, none is.
-  // In a burst, turns begin as early as the first one. All clients then have the same times.
+  // With ClientPlan::burst, some turns begin as early as the first of their group. All clients then
+  // have the same times.
   void take_normal_turns() {
     uint64_t& last = task_.progress.last;
     const Scope timing = plan_.burst > 1 ? choices_.scope("clients") : scope_;
@@ -77,7 +107,9 @@ class TurnTaker {
       if ((nth - 1) % plan_.burst == 0) burst_due = due;
       if (nth <= last || due < env_.now()) continue;
       env_.sleep(std::max(burst_due, env_.now()) - env_.now());
-      perform(last = nth);
+      last = nth;
+      if (const Time now = env_.scheduler().now(); now < lull_.begin || now >= lull_.end)
+        perform(nth);
     }
   }
 
@@ -199,23 +231,38 @@ class TurnTaker {
   }
 
   void take(uint64_t nth, std::string_view event) {
-    const Turn turn{
-        .number = nth,
-        .is_final = (nth > plan_.operations && nth <= last_final_) || nth > last_prolonged(),
-        .seed = choices_.ambient(kTurnSeed, scope_, nth) >> 11};
+    Turn turn{.number = nth,
+              .is_final = (nth > plan_.operations && nth <= last_final_) || nth > last_prolonged(),
+              .seed = choices_.ambient(kTurnSeed, scope_, nth) >> 11};
+    if (nth <= plan_.operations)
+      draw_kind_of_turn(turn, plan_, choices_.ambient_of_branch(kTurnMix, {}));
     mark(env_, event, turn);
+    const uint64_t operations = recorder_.operations();
     const uint64_t records = recorder_.records();
     const AfterTurn after = take_(turn);
     takes_turns_ = after == AfterTurn::kContinues;
     if (after == AfterTurn::kLeft && !may_leave_in(turn, recorder_.records() > records, plan_))
       mark(env_, kClientLeftEvent, turn);
+    if (turn.burst > 1 && recorder_.operations() - operations >= turn.burst) begin_lull(turn);
     mark(env_, kTurnEndEvent, turn);
+  }
+
+  // The system needs a few more operations to act on what a burst has left behind, but many more
+  // would repair it.
+  void begin_lull(const Turn& burst) {
+    const uint64_t bits = scramble(~burst.seed);
+    const Duration percent = plan_.faults_end.time_since_epoch() / 100;
+    lull_.begin = env_.scheduler().now() + percent * between(bits, 0, kMostPercentBeforeLull);
+    lull_.end =
+        lull_.begin + percent * kPercentsOfLull[below(scramble(bits), std::size(kPercentsOfLull))];
+    emit_observation(env_, kBurstEvent, {.id = burst.number, .value = burst.burst});
   }
 
   Env& env_;
   const ClientTask& task_;
   const ClientPlan& plan_;
   const Recorder& recorder_;
+  Lull& lull_;
   const std::function<AfterTurn(const Turn&)>& take_;
   const bool is_patient_;
   Choices& choices_;
@@ -239,12 +286,16 @@ bool is_kept(const ClientTask& task, uint64_t turn) {
                    std::ranges::count(task.progress.withdrawn, turn) == 0);
 }
 
+std::shared_ptr<Lull> lull_of(const Setup* setup) {
+  return setup == nullptr ? std::make_shared<Lull>() : setup->views->get<Lull>();
+}
+
 void take_turns(Env& env, const ClientTask& task, Duration origin, const Recorder& recorder,
-                const std::function<AfterTurn(const Turn&)>& take,
+                Lull& lull, const std::function<AfterTurn(const Turn&)>& take,
                 const AwaitEarlyFinals& await_early_finals, const LookingAgain& again,
                 MakeUp make_up) {
   if (task.progress.done) return;
-  TurnTaker taker(env, task, origin, recorder, take, make_up);
+  TurnTaker taker(env, task, origin, recorder, lull, take, make_up);
   taker.take_normal_turns();
   taker.take_prolonged_turns();
   taker.make_up_for_lost_work();

@@ -1,6 +1,6 @@
 // The turns of a client that is a program: when each begins, and which ones a reproducer keeps.
 //
-//   take_turns(env, task, origin, recorder, [&](const Turn& turn) {
+//   take_turns(env, task, origin, recorder, lull, [&](const Turn& turn) {
 //     ask_the_program(turn);                         // blocks until the turn has ended
 //     return AfterTurn::kContinues;
 //   });
@@ -8,6 +8,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <string_view>
 
 #include "sim/programs/channels/late_looks.h"
@@ -21,6 +22,8 @@ namespace seedbed::programs {
 // final turn.
 inline constexpr std::string_view kTurnEndEvent = "workload.turn_end";
 inline constexpr std::string_view kClientDoneEvent = "workload.client_done";
+// The client has used its turn `id` for a burst of `value` operations, which a lull follows.
+inline constexpr std::string_view kBurstEvent = "workload.burst";
 // The client has taken turns, and has ended before its final ones.
 inline constexpr std::string_view kClientLeftEvent = "workload.client_left";
 
@@ -28,7 +31,19 @@ struct Turn {
   uint64_t number = 0;  // from 1
   bool is_final = false;
   uint64_t seed = 0;  // below 2^53; it depends only on the run's seed, the client and `number`
+  // At most one of these is set. A program may ignore them, and take an ordinary turn.
+  uint32_t burst = 1;         // the number of operations that it is to start at once
+  bool for_operator = false;  // it is to give an operator's command
 };
+
+// The quiet time after a burst, in which no client takes a normal turn.
+struct Lull {
+  Time begin = kStart;
+  Time end = kStart;
+};
+
+// The one that the clients of a run share. A client without a `setup` has its own.
+std::shared_ptr<Lull> lull_of(const Setup* setup);
 
 enum class AfterTurn {
   kContinues,
@@ -63,7 +78,7 @@ enum class MakeUp {
 // plan count from `origin`. A client that takes no more turns is done when the final ones would
 // begin. Early final turns are repeated unless all their operations end ok.
 void take_turns(Env& env, const ClientTask& task, Duration origin, const Recorder& recorder,
-                const std::function<AfterTurn(const Turn&)>& take,
+                Lull& lull, const std::function<AfterTurn(const Turn&)>& take,
                 const AwaitEarlyFinals& await_early_finals = nullptr,
                 const LookingAgain& again = {}, MakeUp make_up = MakeUp::kAtOnce);
 

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <stdexcept>
 
 #include "sim/child/child.h"
@@ -15,6 +16,7 @@
 #include "sim/programs/checks/checker_input.h"
 #include "sim/programs/checks/checks.h"
 #include "sim/programs/records/values.h"
+#include "sim/run/evidence/evidence_codec.h"
 #include "sim/run/gaps/gaps.h"
 #include "sim/run/roles/program_roles.h"
 
@@ -99,6 +101,16 @@ class UsersChecks final : public RecordsCheck {
     return all;
   }
 
+  Tally gap_signs() const override {
+    RunEvidence evidence;
+    for (const std::string& name : declared_) evidence.declared_by_checkers[name] = 1;
+    for (const CheckResult& check : checks_) {
+      if (check.evaluated > 0 && declared_.contains(check.name))
+        evidence.reached_by_checkers[check.name] = 1;
+    }
+    return encode_evidence(evidence);
+  }
+
  private:
   // Returns false if the checker has failed.
   bool consult(const ProgramCommand& command, const std::string& input) {
@@ -158,6 +170,16 @@ class UsersChecks final : public RecordsCheck {
     if (checked.empty())
       add_examined(check_named(kDefaultCheck), run().operations.size() + run().observations.size());
     for (const Json& finding : findings) read_finding(finding);
+    read_declarations(field(report, "declared"));
+  }
+
+  // Up to release 0.6.0 a checker could use this field as it liked, so other forms are no mistake.
+  void read_declarations(const Json& declared) {
+    if (!declared.is_object()) return;
+    for (const auto& [name, place] : declared.items()) {
+      if (!name.empty() && place.is_string() && declared_.size() < kMaxChecks)
+        declared_.insert(clean_name(name));
+    }
   }
 
   static void add_examined(CheckResult& check, uint64_t count) {
@@ -219,6 +241,7 @@ class UsersChecks final : public RecordsCheck {
   ChildLimits limits_;
   std::vector<CheckResult> checks_;          // in the order of the checkers' output
   std::map<std::string, size_t> positions_;  // in checks_, by name
+  std::set<std::string> declared_;           // the names of the checkers' assertions
   std::map<uint64_t, const Fact*> citable_;
 };
 

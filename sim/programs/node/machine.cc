@@ -12,6 +12,7 @@
 #include "sim/child/stderr_summary.h"
 #include "sim/core/guard.h"
 #include "sim/core/join.h"
+#include "sim/fault/program_faults.h"
 #include "sim/guest/data/data_directory.h"
 #include "sim/guest/file_tree.h"
 #include "sim/guest/files/record_file.h"
@@ -170,6 +171,9 @@ Machine::Machine(Env& env, const Setup& setup, std::shared_ptr<SharedRun> run)
       draw_stall_plan(env.scheduler().choices(), stalls),
       time_for_stalls(env.scheduler(), setup, begin_of_stalls(stalls, *setup.scenario)));
   if (has_thread_hold(setup, env.self())) port_.enable_hold(setup.views->get<ThreadHold>());
+  if (FunctionFaults* const faults = setup.views->get<ProgramFaults>()->functions;
+      faults != nullptr && !role().client())
+    port_.use_function_port(&strikes_.emplace(env, *faults, port_, pacer_));
   if (plan_.container) host_name_ = hostname_of_container(plan_, env.self());
   network_.emplace(env, setup, role_host_names(setup, run_->plan), host_name_, run_->orphans,
                    [this] { pacer_.wake(); });
@@ -427,7 +431,8 @@ void Machine::run_slice() {
   limit_output();
   if (disk_ && std::exchange(announced_activity_, guest_->activity()) != guest_->activity())
     disk_->wake_neighbours();
-  if (disk_) disk_->flush();  // last: the programs have stopped at their disk operation
+  if (disk_) disk_->flush();  // late: the programs have stopped at their disk operation
+  if (strikes_) strikes_->carry_out(*guest_);
 }
 
 bool Machine::take_records() {

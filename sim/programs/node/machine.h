@@ -23,6 +23,7 @@
 #include "sim/guest/guest.h"
 #include "sim/programs/disk/node_disk.h"
 #include "sim/programs/network/node_network.h"
+#include "sim/programs/node/function_strikes.h"
 #include "sim/programs/node/pacer.h"
 #include "sim/programs/node/role_image.h"
 #include "sim/programs/node/shared_run.h"
@@ -159,6 +160,7 @@ class Machine {
   WorldPort port_;
   Recorder recorder_;
   Pacer pacer_;
+  std::optional<FunctionStrikes> strikes_;  // only for a server, with faults.in_functions
   Signal changed_;
   std::optional<NodeNetwork> network_;      // see NodeOptions::data
   std::vector<std::shared_ptr<Job>> jobs_;  // that have not ended

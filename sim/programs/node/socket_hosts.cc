@@ -152,6 +152,14 @@ bool asks_for_turn(std::string_view line) {
          field(parse_object(line), "type") == "turn";
 }
 
+std::string line_of_turn(const Turn& turn, bool with_kind) {
+  std::string line =
+      fmt::format("{} {} {}", turn.number, turn.is_final ? "final" : "normal", turn.seed);
+  if (with_kind && turn.burst > 1) line += fmt::format(" burst={}", turn.burst);
+  if (with_kind && turn.for_operator) line += " operator";
+  return line + '\n';
+}
+
 class ClientHost final : public Process {
  public:
   ClientHost(Env& env, const Setup& setup, std::shared_ptr<SharedRun> run, ClientTask task)
@@ -174,8 +182,8 @@ class ClientHost final : public Process {
     machine_.wait_until([&] { return is_between_turns(); },
                         task_.plan.end_of_faults(origin) + task_.plan.quiet - env.now());
     take_turns(
-        env, task_, origin, machine_.recorder(), [&](const Turn& turn) { return take_turn(turn); },
-        early_finals_of(machine_),
+        env, task_, origin, machine_.recorder(), *lull_of(&machine_.setup()),
+        [&](const Turn& turn) { return take_turn(turn); }, early_finals_of(machine_),
         late_looks_of(machine_, [&] { return machine_.shared().looks->awaits_items(env.self()); }),
         machine_.shared().plan.has_containers ? MakeUp::kPatiently : MakeUp::kAtOnce);
     if (client_ != nullptr) machine_.close_input(*client_);
@@ -198,6 +206,7 @@ class ClientHost final : public Process {
     machine_.intercept_records([this](std::string_view line) {
       const bool asks = asks_for_turn(line);
       wants_turn_ |= asks;
+      if (asks) takes_kinds_ = field(parse_object(line), "kinds") == Json(true);
       return asks;
     });
     JobOptions options = job_of_role(machine_, machine_.plan().command.line);
@@ -222,8 +231,7 @@ class ClientHost final : public Process {
   AfterTurn take_turn(const Turn& turn) {
     if (!std::exchange(wants_turn_, false)) return AfterTurn::kTakesNoTurns;
     machine_.shared().turns->begin(machine_.env().self(), turn.number);
-    machine_.write_input(*client_, fmt::format("{} {} {}\n", turn.number,
-                                               turn.is_final ? "final" : "normal", turn.seed));
+    machine_.write_input(*client_, line_of_turn(turn, takes_kinds_));
     machine_.wait_until([&] { return is_between_turns(); });
     return wants_turn_ ? AfterTurn::kContinues : AfterTurn::kLeft;
   }
@@ -232,6 +240,7 @@ class ClientHost final : public Process {
   ClientTask task_;
   std::shared_ptr<Job> client_;
   bool wants_turn_ = false;
+  bool takes_kinds_ = false;  // the program has said that it can read a fourth word
 };
 
 }  // namespace

@@ -90,6 +90,7 @@ StallPlan draw_stall_plan(Choices& choices, const maelstrom::wire::Supervision& 
   // A program repeats a few system calls in many states. Short stalls let a run try more states.
   plan.longest =
       plan.limit / (plan.kinds == kCalls ? one_of({1, 5, 50, 50, 50}) : one_of({1, 1, 5, 20}));
+  plan.joins = rules_of(settings).joins_stalls && one_of({0, 0, 1}) == 1;
   return plan;
 }
 

@@ -63,6 +63,7 @@ class WorldPort final : public guest::Port {
                         Duration longest) override;
   void report_stall(Duration length, std::string_view sentence) override;
   guest::AimedStall* aimed_stall() override;
+  guest::FunctionPort* function_port() override { return function_port_; }
   guest::SpinSites* spin_sites() override { return spin_sites_; }
 
   // Call these before a program starts.
@@ -70,6 +71,7 @@ class WorldPort final : public guest::Port {
   // Instead of enable_stalls(): threads stall only where `hold` says.
   void enable_hold(std::shared_ptr<ThreadHold> hold);
   void use_spin_sites(guest::SpinSites* sites) { spin_sites_ = sites; }
+  void use_function_port(guest::FunctionPort* port) { function_port_ = port; }
 
   // Reports the reads of old data in the node's `files` from now on. Call it before
   // emit_events().
@@ -111,6 +113,7 @@ class WorldPort final : public guest::Port {
   std::shared_ptr<ThreadHold> hold_;
   std::vector<std::pair<Duration, std::string>> stalls_;  // length and sentence
   guest::SpinSites* spin_sites_ = nullptr;
+  guest::FunctionPort* function_port_ = nullptr;
   std::vector<std::pair<guest::Limitation, std::string>> limitations_;  // with their details
 };
 

@@ -81,10 +81,11 @@ class KitExpansion {
     }
     role.set_command(
         fmt::format("{} -S /proc/seedbed/{} workload={} role={} timeout_ms={} patience_ms={} "
-                    "redelivery_ms={}{} -- {}",
+                    "redelivery_ms={}{}{} -- {}",
                     python(), workload().program, kit_.workload(), kit_.role(), kit_.timeout_ms(),
                     data_.limits().progress_ms(), kit_.redelivery_ms(),
-                    rules.spreads_writes_of_kit ? " writes=spread" : "", kit_.adapter()));
+                    rules.spreads_writes_of_kit ? " writes=spread" : "",
+                    data_.workload().bursts() > 0 ? " bursts=yes" : "", kit_.adapter()));
   }
 
  private:

@@ -22,10 +22,15 @@ struct RecordedStep {
 // These name every member, so a new member stops the build until it is sent too.
 
 auto sent_members(RunResult& value) {
-  auto& [a, b, c, d, e, f, g, h, i, j, k, l, m, n, o, p, q, r, s, t, u, v, w, unsent_programs, x] =
-      value;
-  return std::tie(a, b, c, d, e, f, g, h, i, j, k, l, m, n, o, p, q, r, s, t, u, v, w, x);
+  auto& [a, b, c, d, e, f, g, h, i, j, k, l, m, n, o, p, q, r, s, t, u, v, w, unsent_programs, x,
+         y] = value;
+  return std::tie(a, b, c, d, e, f, g, h, i, j, k, l, m, n, o, p, q, r, s, t, u, v, w, x, y);
 }
+auto sent_members(FunctionRecord& value) {
+  auto& [a, b, c] = value;
+  return std::tie(a, b, c);
+}
+auto sent_members(SeenFunction& value) { return std::tie(value.name, value.remoteness); }
 auto sent_members(LeaderHistory& value) {
   auto& [a, b, c, d] = value;
   return std::tie(a, b, c, d);
@@ -39,8 +44,8 @@ auto sent_members(CheckResult& value) {
   return std::tie(a, b, c, d, e, f, g, h, i);
 }
 auto sent_members(Fault& value) {
-  auto& [a, b, c, d, e, f, g, h, i, j, k] = value;
-  return std::tie(a, b, c, d, e, f, g, h, i, j, k);
+  auto& [a, b, c, d, e, f, g, h, i, j, k, l, m] = value;
+  return std::tie(a, b, c, d, e, f, g, h, i, j, k, l, m);
 }
 auto sent_members(RecordedStep& value) {
   auto& [a, b, c, d, e, f] = value;

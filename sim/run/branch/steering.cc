@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "sim/core/check.h"
+#include "sim/run/branch/function_draws.h"
 #include "sim/run/plan/fault_mix.h"
 #include "sim/run/plan/phases.h"
 #include "sim/run/plan/subject.h"
@@ -105,6 +106,8 @@ void Steering::draw_faults(const run::FaultDraws& draws, Time from) {
   injector_.withdraw_waiting();
   draw_doses(draws, from);
   for (Fault& fault : certain_faults(draws, scenario_).faults) add(std::move(fault));
+  if (scenario_.data.faults().in_functions() && subject_of(scenario_).has_own_io)
+    injector_.offer(candidates_of(draws, injector_.topology(), std::max(from, faults_begin_)));
   ++branches_with_draws_;
   rules_.clear();
   for (const run::FaultRule& line : draws.rule()) {
@@ -271,6 +274,7 @@ void remove_draws(run::Script& script) {
 }
 
 void validate_branches(const run::Script& script, const Scenario& scenario) {
+  validate_function_lines(script, scenario);
   if (script.branch_size() > kMaxBranches)
     throw ConfigError(fmt::format("branch: there may be {} at most", kMaxBranches));
   Time last = kStart;
@@ -283,6 +287,10 @@ void validate_branches(const run::Script& script, const Scenario& scenario) {
     const run::FaultDraws& draws = branch.draws();
     for (const run::Dose& dose : draws.dose()) validate_dose(dose, scenario);
     for (const run::FaultRule& rule : draws.rule()) validate_dose(rule.dose(), scenario);
+    if (draws.functions().has_dose()) validate_dose(draws.functions().dose(), scenario);
+    if (draws.functions().has_after_pause())
+      validate_dose(draws.functions().after_pause(), scenario);
+    validate_function_draws(draws.functions());
     for (const Fault& fault : certain_faults(draws, scenario).faults) {
       if (fault.begin.at < last) throw ConfigError("branch: a fault is due before its branch");
     }

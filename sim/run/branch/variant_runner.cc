@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "sim/core/hash.h"
+#include "sim/fault/function_faults.h"
 #include "sim/run/attempts.h"
 #include "sim/run/roles/setup_phase.h"
 #include "sim/run/simulation.h"
@@ -59,7 +60,9 @@ class DatedAttempt final : private EventSink {
     date_choices();
     last_event_ = event.time;
     lines_.origin = origin_in(event).value_or(lines_.origin);
-    if (event.kind == EventKind::kFaultBegin) lines_.note_fault(event.id, event.time);
+    if (event.kind == EventKind::kFaultBegin ||
+        (event.kind == EventKind::kChoice && event.name == kFunctionEntryEvent))
+      lines_.note_fault(event.id, event.time);
     if (event.kind == EventKind::kChoice && event.name == sites::kTurnEvent)
       lines_.note_turn(names_.name(event.node), event.id, event.time);
     if (records_events_) recorder_.on_step(event, {});

@@ -170,6 +170,9 @@ constexpr std::array kStoredFields{
     stored_as<&RunEvidence::unknown_operations>("u\t"),
     stored_as<&RunEvidence::unknown_errors>("y\t{}"),
     stored_as<&RunEvidence::omitted_operations>("x{}\t"),
+    stored_as<&RunEvidence::declared_by_checkers>(".declared\t{}"),
+    stored_as<&RunEvidence::reached_by_checkers>(".reached\t{}"),
+    stored_as<&RunEvidence::struck_functions>(".function\t{}"),
 
     stored_as<kInWrites, &WriteCounts::acknowledged>("W\t"),
     stored_as<kInWrites, &WriteCounts::reads>("R\t"),

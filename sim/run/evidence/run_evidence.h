@@ -213,6 +213,9 @@ struct RunEvidence {
   uint64_t unknown_operations = 0;
   TextCounts unknown_errors;      // those of them that had the commonest error of their run
   TextCounts omitted_operations;  // the runs of a varied workload that left out each
+  // By the name of a checker's assertion: the runs whose checker has declared it, and reached it.
+  TextCounts declared_by_checkers;
+  TextCounts reached_by_checkers;
   WriteCounts writes;
 
   ByName<RoleCounts> roles;       // a node without a role is under the empty name
@@ -224,6 +227,7 @@ struct RunEvidence {
   OutsideFiles outside_data;
   OutsideFiles private_data;  // of nodes that have no data directory
   ByName<FaultCounts> faults;
+  TextCounts struck_functions;  // the faults that have begun in each
 
   uint64_t other_invariant_runs = 0;  // in which something else than patterns and queries judged
   ByName<QueryCounts> queries;

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "sim/core/join.h"
 #include "sim/fault/catalogue.h"
 #include "sim/run/plan/nodes.h"
 #include "sim/run/roles/program_roles.h"
@@ -118,6 +119,7 @@ TestEvidence evidence_in(const RunEvidence& counts) {
   evidence.has_machines = counts.machine_runs > 0;
   evidence.writes = counts.writes.acknowledged;
   evidence.reads = counts.writes.reads;
+  evidence.struck_functions = counts.struck_functions;
   evidence.read_back = counts.writes.read_back;
   evidence.unknown = counts.unknown_operations;
   std::tie(evidence.unknown_error, evidence.unknown_error_count) =
@@ -132,6 +134,9 @@ TestEvidence evidence_in(const RunEvidence& counts) {
   for (const auto& [name, table] : counts.tables) {
     if (table.filled == 0) evidence.empty_tables.push_back(name);
   }
+  for (const auto& [name, runs] : counts.declared_by_checkers) {
+    if (!counts.reached_by_checkers.contains(name)) evidence.unreached.push_back(name);
+  }
   const PreconditionCounts& preconditions = counts.preconditions;
   for (const auto& [precondition, runs] : preconditions.unmet_runs) {
     if (runs == preconditions.examined_runs)
@@ -145,6 +150,11 @@ TestEvidence evidence_in(const RunEvidence& counts) {
   for (std::string& sentence : doubt_sentences(counts.doubts))
     evidence.doubts.push_back(std::move(sentence));
   return evidence;
+}
+
+std::string unreached_in_words(const TestEvidence& evidence) {
+  return fmt::format("the checker's assertion{} \"{}\"", evidence.unreached.size() > 1 ? "s" : "",
+                     join_with(evidence.unreached, "\", \""));
 }
 
 std::string failovers_in_words(const FailoverCounts& counts) {

@@ -47,14 +47,19 @@ struct TestEvidence {
   std::vector<std::string> empty_tables;  // in every run in which a query read them
   std::vector<std::string> doubts;        // sentences; see sim/programs/checks/doubts.h
   std::vector<std::string> no_chance;     // phrases; see sim/programs/checks/situations.h
+  std::vector<std::string> unreached;     // assertions of checkers
   uint64_t longest_partition_ms = 0;      // between servers of which both were asked
   FailoverCounts failovers;
+  TextCounts struck_functions;
 };
 
 TestEvidence evidence_in(const RunEvidence& counts);
 
 // "3 seen; the slowest took 31.2 s". Empty if no role has replicas, or if there is nothing to say.
 std::string failovers_in_words(const FailoverCounts& counts);
+
+// "the checker's assertion "a"", for evidence with unreached assertions.
+std::string unreached_in_words(const TestEvidence& evidence);
 
 // The gaps that follow from the evidence, also those that the scenario declares.
 std::vector<Gap> gaps_of_evidence(const run::Scenario& data, const GapEvidence& evidence);

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/check/isolation/isolation_level.h"
 #include "sim/run/components/component_checks.h"
 #include "sim/run/components/components.h"
 #include "sim/run/components/composed_protocol.h"
@@ -19,6 +20,13 @@
 
 namespace seedbed {
 namespace {
+
+// Whether the check wants each client's operations to take effect in the order of their beginnings.
+// Those of a burst use several connections, and need not.
+bool has_sessions(const run::HistoryCheck& history) {
+  const LevelInfo* const level = find_level(history.consistency());
+  return level != nullptr ? level->along != Along::kNothing : history.consistency() == "sequential";
+}
 
 const WorkloadSpec* own_workload(const Scenario& scenario) {
   return own_workload(*scenario.protocol, scenario.data.workload().kind());
@@ -143,6 +151,8 @@ ClientPlan plan_of_client(const Scenario& scenario, const ClientRole& role) {
     plan.think_min = std::chrono::milliseconds(gap.min());
     plan.think_max = std::chrono::milliseconds(gap.max());
     plan.burst = static_cast<uint64_t>(100 / (100 - workload.at_once_percent()));
+    if (!has_sessions(data.history())) plan.bursts = Ratio(workload.bursts(), operations);
+    plan.operator_turns = Ratio(workload.operator_percent(), 100);
     plan.quiet = progress_bound(data) / 2;
     // Their gaps grow with the time, so these last for e^8 times the planned faults.
     constexpr uint64_t kProlongedTurnsPerTurn = 8;

@@ -68,6 +68,20 @@ static void add_around_munmap(void) {
   counter = seen + 1;
 }
 
+// Fails if all threads are between the two steps at once.
+enum { kCrowd = 24 };
+static atomic_int inside;
+static void pass_gate(void) {
+  require(atomic_fetch_add(&inside, 1) + 1 < kCrowd);
+  atomic_fetch_sub(&inside, 1);
+}
+
+static void crowd(void) {
+  pthread_t threads[kCrowd];
+  for (int i = 0; i < kCrowd; ++i) threads[i] = start(pass_gate);
+  for (int i = 0; i < kCrowd; ++i) pthread_join(threads[i], NULL);
+}
+
 static volatile int* shared_counter;
 static void add_to_shared(void) { *shared_counter = *shared_counter + 1; }
 
@@ -215,6 +229,7 @@ int main(int count, char** words) {
   CASE(memory, count_in_two_threads(add_without_lock));
   CASE(sync, count_in_two_threads(add_in_two_sections));
   CASE(calls, count_in_two_threads(add_around_munmap));
+  CASE(crowd, crowd());
   CASE(processes, processes());
   CASE(generated, generated_race());
   CASE(locked, count_in_two_threads(add_with_lock));

@@ -36,6 +36,11 @@ class Races(WithProgram):
                 self.assertLessEqual(len(stalls), 2)
                 self.assertRegex("\n".join(stalls), place + r".*; meanwhile thread 1\S* .stalls")
 
+    def test_one_stall_holds_all_threads_that_reach_its_place(self):
+        stalls = self.stalls_of_failure(*option("stall_at", "sync"), "./stalls", "crowd")
+        self.assertLessEqual(len(stalls), 3)
+        self.assertRegex("\n".join(stalls), r"in pass_gate .* \d\d of them waited at the same")
+
     def test_threads_stall_in_a_stripped_library(self):
         self.call("cc", "-s", "-shared", "-fPIC", "-o", "librace.so", HERE / "stalls.c")
         self.call("cc", "-o", "user", "./librace.so")

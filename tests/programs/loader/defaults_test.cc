@@ -101,7 +101,8 @@ std::string table_of_manual() {
       {DefaultScope::kComposeWithoutKit, "Compose without the kit"},
       {DefaultScope::kHttp, "HTTP"},
       {DefaultScope::kKit, "the kit"},
-      {DefaultScope::kDefaultFaults, "default faults"}};
+      {DefaultScope::kDefaultFaults, "default faults"},
+      {DefaultScope::kVaried, "varied"}};
   std::string table = "| scope | field | default | rule |\n|---|---|---|---|\n";
   for (const DefaultRow& row : default_table()) {
     table += fmt::format("| {} | `{}` | {} | {} |\n", names.at(row.scope), row.field, row.value,

@@ -12,6 +12,7 @@
 #include "sim/driver/files/output_file.h"
 #include "sim/driver/load/program_files.h"
 #include "sim/explore/campaign/merge.h"
+#include "sim/explore/explorers/function_trials.h"
 #include "sim/run/plan/clients_only.h"
 #include "sim/run/plan/subject.h"
 #include "tools/cli/common/verb.h"
@@ -97,7 +98,7 @@ void add_hunt_options(CLI::App& verb, HuntArguments& arguments, const Context& c
   verb.add_option("--explorer", arguments.explorer,
                   "How to choose the runs. uniform runs independent seeds. auto mixes such seeds "
                   "with runs that are guided towards rare failures. The single strategies are "
-                  "dense, pct, pos, branch, crash-points and mutate [uniform]")
+                  "dense, pct, pos, branch, crash-points, mutate and functions [uniform]")
       ->type_name("NAME");
   add_switch(verb, arguments.fail_fast, {"--fail-fast", "--keep-going"},
              "Stop at the first finding");
@@ -142,7 +143,8 @@ Strategy explorer_of(const HuntArguments& arguments) {
   const std::optional<Strategy> explorer = strategy_named(name);
   if (!explorer) {
     throw ConfigError(fmt::format(
-        "--explorer {}: expected uniform, dense, pct, pos, branch, crash-points, mutate or auto",
+        "--explorer {}: expected uniform, dense, pct, pos, branch, crash-points, mutate, functions "
+        "or auto",
         name));
   }
   if (*explorer == Strategy::kUniform) return *explorer;
@@ -157,6 +159,12 @@ Strategy explorer_of(const HuntArguments& arguments) {
 }
 
 void require_explorable(const Scenario& scenario, Strategy explorer) {
+  if (explorer == Strategy::kFunctions && !has_function_trials(scenario)) {
+    throw ConfigError(fmt::format(
+        "--explorer functions needs real servers, a dose of pause, kill, crash or power_loss, and "
+        "no `in_functions: false`; {} lacks one of these",
+        scenario.name));
+  }
   if (explorer == Strategy::kUniform || !scenario.data.real_time()) return;
   throw ConfigError(
       fmt::format("--explorer {} needs runs that can be reproduced, and {} runs in real time",

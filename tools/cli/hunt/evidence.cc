@@ -111,6 +111,8 @@ Json evidence_json(const Hunt& hunt) {
                          {"empty_tables", evidence.empty_tables},
                          {"doubts", evidence.doubts},
                          {"no_chance", evidence.no_chance},
+                         {"unreached", evidence.unreached},
+                         {"functions", evidence.struck_functions},
                          {"longest_partition_ms", evidence.longest_partition_ms},
                          {"failovers", evidence.failovers.seen},
                          {"slowest_failover_ms", evidence.failovers.slowest.length.count()},
@@ -134,6 +136,11 @@ void add_evidence(Page& page, const Hunt& hunt, bool details) {
   }
   if (const std::string text = failovers_in_words(evidence.failovers); !text.empty())
     page.item("failovers", text);
+  if (const TextCounts& functions = evidence.struck_functions; !functions.empty()) {
+    page.item("functions", fmt::format("{} began as a thread entered one of {}",
+                                       count_text(total_of(functions), "fault"),
+                                       count_text(functions.size(), "function")));
+  }
   if (const uint64_t ms = evidence.longest_partition_ms; ms > 0 && details)
     page.item("partitions", fmt::format("the longest between asked replicas lasted {}.{} s",
                                         ms / 1000, ms % 1000 / 100));
@@ -156,6 +163,7 @@ void add_evidence(Page& page, const Hunt& hunt, bool details) {
     const TestEvidence own = evidence_in(decode_evidence(hunt.result.scenarios[i].gap_signs));
     if (!own.no_chance.empty())
       page.item("no chance", plain(name + join_with(own.no_chance, "; ")));
+    if (!own.unreached.empty()) page.item("unreached", plain(name + unreached_in_words(own)));
     for (const std::string& doubt : own.doubts) page.item("doubt", plain(name + doubt));
   }
 }

@@ -242,6 +242,8 @@ NearbySchedules::NearbySchedules(const Reproducer& reproducer, const Scenario& p
                 .seed = reproducer.seed,
                 .script = reproducer.script},
       whole_(resolved_like(reproducer, present)) {
+  if (reproducer.scenario.data.faults().in_functions())
+    whole_.data.mutable_faults()->set_in_functions(true);
   // The recorded scenario also has the changes of the shrinker and the explorer.
   if (is_changed) recorded_.scenario = whole_;
   copy_directories(whole_.data, recorded_.scenario.data);
