@@ -101,11 +101,17 @@ class Node {
 
     int64_t number;
     bool is_final;  // all faults have ended
+    // With workload.vary, some runs ask for more than one operation at once, or for an operator's
+    // command. A client may ignore both.
+    int64_t burst;
+    bool is_for_operator;
 
    private:
     friend class Node;
     Turn(Node* node, const Json& body)
-        : number(body["number"]), is_final(body["final"]), node_(node) {}
+        : number(body["number"]), is_final(body["final"]),
+          burst(body.value("burst", int64_t{1})), is_for_operator(body.value("operator", false)),
+          node_(node) {}
 
     Node* node_;
   };
@@ -456,7 +462,7 @@ class Node {
   [[noreturn]] void run_with_real_servers() {
     for (;;) {
       if (servers_->is_ready && servers_->on_turn && !std::exchange(servers_->is_busy, true)) {
-        servers_->append({{"type", "turn"}});
+        servers_->append({{"type", "turn"}, {"kinds", true}});
         std::thread([this] {
           std::string line;
           std::getline(std::cin, line);
@@ -473,10 +479,16 @@ class Node {
   void begin_turn_of_servers(const std::string& line) {
     std::string phase;
     uint64_t seed = 0;
-    servers_->is_finished = !(std::istringstream(line) >> servers_->open_turn >> phase >> seed);
+    std::istringstream words(line);
+    servers_->is_finished = !(words >> servers_->open_turn >> phase >> seed);
     if (servers_->is_finished) return;
     random.seed(seed);
-    servers_->on_turn(Turn(this, {{"number", servers_->open_turn}, {"final", phase == "final"}}));
+    Json body{{"number", servers_->open_turn}, {"final", phase == "final"}};
+    std::string kind;
+    words >> kind;
+    if (kind.rfind("burst=", 0) == 0) body["burst"] = std::stoll(kind.substr(kind.find('=') + 1));
+    body["operator"] = kind == "operator";
+    servers_->on_turn(Turn(this, body));
   }
 
   void end_turn_of_servers(int64_t number) {

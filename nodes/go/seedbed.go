@@ -199,6 +199,11 @@ type SeedbedTurn struct {
 	Number int
 	Final  bool // all faults have ended
 
+	// With workload.vary, some runs ask for more than one operation at once, or for an operator's
+	// command. A client may ignore both.
+	Burst       int
+	ForOperator bool
+
 	node    *Node
 	request Message
 	end     func() // set only with real servers
@@ -224,7 +229,12 @@ func (n *Node) OnTurn(handler func(turn *SeedbedTurn)) {
 	n.On("turn", func(request Message) {
 		n.Random.Seed(int64(request.Body["seed"].(float64)))
 		number, final := request.Body["number"].(float64), request.Body["final"].(bool)
-		handler(&SeedbedTurn{Number: int(number), Final: final, node: n, request: request})
+		turn := &SeedbedTurn{Number: int(number), Final: final, Burst: 1, node: n, request: request}
+		if burst, ok := request.Body["burst"].(float64); ok {
+			turn.Burst = int(burst)
+		}
+		turn.ForOperator = request.Body["operator"] == true
+		handler(turn)
 	})
 }
 
@@ -590,7 +600,7 @@ func (s *seedbedServers) run(n *Node) {
 	for !s.finished || stdatomic.LoadInt64(&s.timers) > 0 {
 		if s.ready && s.onTurn != nil && !s.busy {
 			s.busy = true
-			s.append(Body{"type": "turn"})
+			s.append(Body{"type": "turn", "kinds": true})
 			go func() {
 				line, _ := input.ReadString('\n')
 				s.callbacks <- func() { s.beginTurn(n, line) }
@@ -611,17 +621,19 @@ func (s *seedbedServers) beginTurn(n *Node, line string) {
 		return
 	}
 	var (
-		number int
-		phase  string
-		seed   int64
-		ended  stdsync.Once
+		phase, kind string
+		seed        int64
+		ended       stdsync.Once
 	)
-	_, err := stdfmt.Sscan(line, &number, &phase, &seed)
+	turn := &SeedbedTurn{Burst: 1, end: func() {
+		ended.Do(func() { s.after(0, func() { s.busy = false }) })
+	}}
+	_, err := stdfmt.Sscan(line+" ordinary", &turn.Number, &phase, &seed, &kind)
 	must(err)
 	n.Random.Seed(seed)
-	s.onTurn(&SeedbedTurn{Number: number, Final: phase == "final", end: func() {
-		ended.Do(func() { s.after(0, func() { s.busy = false }) })
-	}})
+	turn.Final, turn.ForOperator = phase == "final", kind == "operator"
+	_, _ = stdfmt.Sscanf(kind, "burst=%d", &turn.Burst) // any other kind leaves it as it is
+	s.onTurn(turn)
 }
 
 func merged(bodies ...Body) Body {

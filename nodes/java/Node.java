@@ -88,12 +88,19 @@ public final class Node {
   public final class Turn {
     public final long number;
     public final boolean isFinal; // all faults have ended
+    // With workload.vary, some runs ask for more than one operation at once, or for an operator's
+    // command. A client may ignore both.
+    public final long burst;
+    public final boolean isForOperator;
     private Message request; // null once the turn has ended
 
     private Turn(Message request) {
       this.request = request;
       number = request.get("number");
       isFinal = request.get("final");
+      Long operations = request.get("burst");
+      burst = operations == null ? 1 : operations;
+      isForOperator = Boolean.TRUE.equals(request.get("operator"));
     }
 
     /** Further calls do nothing. */
@@ -437,7 +444,7 @@ public final class Node {
 
   private void requestTurn() {
     servers.busy = true;
-    sendRecord("turn");
+    sendRecord("turn", "kinds", true);
     Thread reader = new Thread(() -> {
       String line = input.hasNext() ? input.next() : null;
       servers.after(0, () -> beginTurn(line));
@@ -451,8 +458,11 @@ public final class Node {
     if (servers.finished) return;
     String[] words = line.split(" ");
     random.setSeed(Long.parseLong(words[2]));
+    String kind = words.length > 3 ? words[3] : "";
+    Long burst = kind.startsWith("burst=") ? Long.parseLong(kind.split("=")[1]) : 1;
     Map<String, Object> turn =
-        Map.of("number", Long.valueOf(words[0]), "final", words[1].equals("final"));
+        Map.of("number", Long.valueOf(words[0]), "final", words[1].equals("final"),
+            "burst", burst, "operator", kind.equals("operator"));
     servers.onTurn.accept(new Turn(new Message("sim", turn)));
   }
 

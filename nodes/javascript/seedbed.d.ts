@@ -20,6 +20,10 @@ export interface Turn {
   number: number;
   /** All faults have ended. */
   final: boolean;
+  /** How many operations the client may start at once. With workload.vary it may exceed 1. */
+  burst: number;
+  /** With workload.vary: the client may give an operator's command. */
+  forOperator: boolean;
 }
 
 /** An operation that has begun. End it once. */

@@ -245,9 +245,9 @@ class Node {
       this.#servers.onTurn = handler;
       return;
     }
-    this.on("turn", async ({ number, final, seed }) => {
+    this.on("turn", async ({ number, final, seed, burst = 1, operator = false }) => {
       this.#state = BigInt(seed);
-      await handler({ number, final });
+      await handler({ number, final, burst, forOperator: operator });
       return {};
     });
   }
@@ -396,12 +396,17 @@ class Node {
   async #takeTurns(setup) {
     await setup();
     if (!this.#servers.onTurn) return;
-    this.#record({ type: "turn" });
+    this.#record({ type: "turn", kinds: true });
     for await (const line of readline.createInterface({ input: process.stdin })) {
-      const [number, phase, seed] = line.split(" ");
+      const [number, phase, seed, kind = ""] = line.split(" ");
       this.#state = BigInt(seed);
-      await this.#servers.onTurn({ number: Number(number), final: phase === "final" });
-      this.#record({ type: "turn" });
+      await this.#servers.onTurn({
+        number: Number(number),
+        final: phase === "final",
+        burst: Number(kind.match(/^burst=(\d+)$/)?.[1] ?? 1),
+        forOperator: kind === "operator",
+      });
+      this.#record({ type: "turn", kinds: true });
     }
   }
 

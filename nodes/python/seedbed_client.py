@@ -62,12 +62,16 @@ class Turn:
         self.number, self.final, self.seed = int(count), phase == "final", int(seed)
         self.unique: int = number * 1_000_000 + self.number  # no other turn of the run has it
         self.unique_text = f"{name}.{self.number}"
+        self.burst, self.for_operator = 1, False  # as in seedbed.Turn
 
 
 def turns() -> Iterator[Turn]:
     """Yields each turn when it is due, and seeds `random` for it."""
     for turn in _node.turns():
-        yield Turn(f"{turn.number} {'final' if turn.final else 'normal'} {turn.seed}")
+        own = Turn(f"{turn.number} {'final' if turn.final else 'normal'} {turn.seed}")
+        if hasattr(turn, "burst"):  # as with `workload`
+            own.burst, own.for_operator = turn.burst, turn.for_operator
+        yield own
 
 
 def addresses(of_role: str) -> list[str]:

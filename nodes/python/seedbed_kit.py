@@ -27,10 +27,12 @@ import seedbed
 
 TYPE_CHECKING = False  # importing `typing` would cost each start several milliseconds
 if TYPE_CHECKING:
-    from collections.abc import Callable
+    from collections.abc import Callable, Iterator
     from typing import NoReturn
 
     Step = tuple[str, str, str]  # "read", "write" or "append"; the key; the value, or "-"
+    # Of a burst: the recorded operation, its request, and the result that an answer stands for.
+    Change = tuple[seedbed.Operation, list[str], Callable[["Reply"], object] | None]
 
 _SEEDBED_WRAPPER = True
 GREETING = "adapter 1"
@@ -38,6 +40,7 @@ START_SECONDS = 60
 GRACE_SECONDS = 0.5  # for the adapter's library to report a timeout itself
 FINAL_TIMEOUT_FACTOR = 5
 MAX_AVOID_SECONDS = 4
+ATTEMPTS_OF_COMMAND = 3
 SIGKILL = 9
 ALL_KEYS_READ = "every key can be read after the faults"
 NO_EMPTY_VALUE = "no value is empty"
@@ -64,6 +67,7 @@ ANSWERS = {
     "generate": ("value",),
     "publish": ("value",),
     "fetch": ("list", "missing", "empty"),
+    "operate": ("ok",),
 }
 
 
@@ -108,24 +112,47 @@ class AdapterProcess:
 
     def ask(self, operation: str, address: str, timeout_ms: int, words: list[str]) -> Reply:
         """Blocks for little more than the timeout. An error ends the connection."""
-        request = " ".join([operation, address, str(timeout_ms), *words]).encode() + b"\n"
-        try:
-            while request:
-                request = request[os.write(self._requests, request):]
-        except BrokenPipeError:
-            self._report_exit(f"before {operation}")
+        self._send(address, timeout_ms, [[operation, *words]])
         line = self._read_line(timeout_ms / 1000 + GRACE_SECONDS, f"in {operation}")
-        if line is None:
-            self.stop()
-            self._start()
-            line = f"error no answer within {timeout_ms} ms, so the adapter was restarted"
-        reply = Reply(line)
+        reply = self._restart(timeout_ms) if line is None else Reply(line)
         if reply.is_answer:
             reply.require(operation, ANSWERS[operation])
             self.connected.add(address)
         elif reply.kind == "error":
             self.connected.discard(address)
         return reply
+
+    def ask_at_once(self, address: str, timeout_ms: int,
+                    requests: list[list[str]]) -> Iterator[tuple[int, Reply]]:
+        """Yields the position and the reply of each request, in the order in which they end."""
+        self._send(address, timeout_ms, [["burst", str(len(requests))], *requests])
+        deadline = time.monotonic() + 2 * timeout_ms / 1000 + GRACE_SECONDS  # it connects first
+        waiting = {str(position): position for position in range(len(requests))}
+        while waiting and (line := self._read_line(deadline - time.monotonic(), "in a burst")):
+            word, _, rest = line.partition(" ")
+            if word not in waiting:
+                refuse(f"answered a burst with {line[:100]}, which names no open request")
+            position, reply = waiting.pop(word), Reply(rest)
+            if reply.is_answer:
+                reply.require(requests[position][0], ANSWERS[requests[position][0]])
+            yield position, reply
+        if waiting:
+            reply = self._restart(timeout_ms)
+            yield from ((position, reply) for position in waiting.values())
+
+    def _send(self, address: str, timeout_ms: int, requests: list[list[str]]) -> None:
+        unsent = "".join(" ".join([operation, address, str(timeout_ms), *words]) + "\n"
+                         for operation, *words in requests).encode()
+        try:
+            while unsent:
+                unsent = unsent[os.write(self._requests, unsent):]
+        except BrokenPipeError:
+            self._report_exit(f"before {requests[0][0]}")
+
+    def _restart(self, timeout_ms: int) -> Reply:
+        self.stop()
+        self._start()
+        return Reply(f"error no answer within {timeout_ms} ms, so the adapter was restarted")
 
     def stop(self) -> None:
         os.killpg(self._pid, SIGKILL)
@@ -199,6 +226,7 @@ class Client:
     """What all workloads share. A subclass has turn() and read_key()."""
 
     needs: tuple[str, ...] = ()  # operations of the adapter
+    has_bursts = False  # not if requests of unknown outcome can hide lost ones
     if_missing = "If the server says that the key does not exist, return MISSING"
 
     def __init__(self, node: seedbed.Node, settings: dict[str, str], command: list[str]) -> None:
@@ -229,6 +257,52 @@ class Client:
 
     def final_keys(self) -> list[str]:
         return self.node.workload.keys
+
+    def begin_change(self, key: str, unique: str) -> Change:
+        """Records the beginning of one request of a burst. Needed if `has_bursts` is set."""
+        raise NotImplementedError
+
+    def keys_of_bursts(self) -> list[str]:
+        return self.node.workload.keys if self.has_bursts else []
+
+    def take(self, turn: seedbed.Turn) -> None:
+        commands = [word.removeprefix("operate:") for word in self.offered
+                    if word.startswith("operate:")]
+        if turn.final:
+            self.final_turn()
+        elif turn.burst > 1 and "burst" in self.offered and self.keys_of_bursts():
+            self.burst(turn.unique_text, turn.burst)
+        elif turn.for_operator and commands:
+            self.operate(random.choice(commands))
+        else:
+            self.turn(turn.unique_text)
+
+    def burst(self, unique: str, count: int) -> None:
+        """The requests get one key, so that they hide the earlier writes of no other."""
+        if not self.connect(self.writes):
+            return
+        key = random.choice(self.keys_of_bursts())
+        changes = [self.begin_change(key, f"{unique}.{number}") for number in range(count)]
+        requests = [request for _, request, _ in changes]
+        for position, reply in self.adapter.ask_at_once(self.address, self.timeout_ms, requests):
+            recorded, request, result = changes[position]
+            if reply.is_answer:
+                recorded.ok(result(reply)) if result else recorded.ok()
+            else:
+                error = f"{request[0]} at {self.names[self.address]}: {reply.text}"
+                (recorded.fail if reply.kind == "failed" else recorded.unknown)(error)
+
+    def operate(self, command: str) -> None:
+        """Like an operator, it repeats a command that fails. That is no failure of the run."""
+        target = random.choice(list(self.names))
+        for _ in range(ATTEMPTS_OF_COMMAND):
+            if not self.connect(self.writes):
+                return
+            reply = self.adapter.ask("operate", self.address, self.timeout_ms, [command, target])
+            self.node.observe("operator's command", f"{command} for {self.names[target]} at "
+                                                    f"{self.names[self.address]}: {reply.line}")
+            if reply.is_answer:
+                return
 
     def final_turn(self) -> None:
         if self.deadline is None:
@@ -355,7 +429,8 @@ class Register(Client):
         elif f == "read":
             self.read_key(key)
         elif self.connect(self.writes):
-            if f == "cas" and "cas" in self.offered and key in self.seen:
+            if (f == "cas" and "cas" in self.offered and key in self.seen
+                    and key not in self.keys_of_bursts()):
                 old = self.seen[key]
                 pair = [seedbed.digest(old), seedbed.digest(value)]
                 has_written = self.change("cas", pair, key, "cas", key, old, value)
@@ -363,6 +438,16 @@ class Register(Client):
                 has_written = self.change("write", seedbed.digest(value), key, "write", key, value)
             if has_written:
                 self.seen[key], self.unconfirmed = value, key
+
+    def keys_of_bursts(self) -> list[str]:
+        """These have no cas: after one mismatch, the check would try all orders of a burst."""
+        keys = self.node.workload.keys
+        if self.settings.get("bursts") != "yes":
+            return []
+        return keys[1:][-1:] if "cas" in self.offered else keys
+
+    def begin_change(self, key: str, unique: str) -> Change:
+        return self.node.invoke("write", unique, key), ["write", key, unique], None
 
     def final_keys(self) -> list[str]:
         return with_unwritten_key(self.node.workload.keys)
@@ -378,6 +463,7 @@ class Register(Client):
 
 class Set(Client):
     needs = ("add", "members")
+    has_bursts = True
 
     def turn(self, unique: str) -> None:
         key = self.node.workload.key()
@@ -386,6 +472,9 @@ class Set(Client):
         elif self.connect(self.writes):
             value = self.new_value(unique)
             self.change("add", seedbed.digest(value), key, "add", key, value)
+
+    def begin_change(self, key: str, unique: str) -> Change:
+        return self.node.invoke("add", unique, key), ["add", key, unique], None
 
     def read_key(self, key: str) -> bool:
         def result(reply: Reply) -> set[str | None]:
@@ -448,6 +537,7 @@ class AtLeastOnceQueue(Queue):
     """
 
     needs = ("enqueue", "dequeue", "acknowledge")
+    has_bursts = True
 
     def __init__(self, node: seedbed.Node, settings: dict[str, str], command: list[str]) -> None:
         super().__init__(node, settings, command)
@@ -468,6 +558,10 @@ class AtLeastOnceQueue(Queue):
         else:
             value = self.new_value(unique)
             self.change("submit", {"job": seedbed.digest(value)}, key, "enqueue", key, value)
+
+    def begin_change(self, key: str, unique: str) -> Change:
+        key = self.keys[int(key[1:]) % len(self.keys)]
+        return self.node.invoke("submit", {"job": unique}, key), ["enqueue", key, unique], None
 
     def dequeue(self, key: str) -> Reply | None:
         recorded = self.node.invoke("take", {}, key)
@@ -507,7 +601,13 @@ class Transactions(Client):
     """A transaction uses up to three keys. It reads each, writes it, or does both in that order."""
 
     needs = ("transact",)
+    has_bursts = True
     write = "write"
+
+    def begin_change(self, key: str, unique: str) -> Change:
+        """Writes to one key would only queue for its lock, so each transaction draws its own."""
+        steps = [(self.write, self.node.workload.key(), self.new_value(unique))]
+        return self.begin(steps), self.request(steps), lambda reply: self.result(steps, reply)
 
     def turn(self, unique: str) -> None:
         keys = self.node.workload.keys
@@ -585,7 +685,7 @@ def main(workloads: dict[str, type[Client]]) -> None:
     node = seedbed.Node()
     client = workloads[settings["workload"]](node, settings, sys.argv[dashes + 1:])
     for turn in node.turns():
-        client.final_turn() if turn.final else client.turn(turn.unique_text)
+        client.take(turn)
     client.adapter.stop()
 
 

@@ -20,8 +20,9 @@
     kit.serve(Adapter)
 
 An object is one connection, and has a thread of its own. Its methods may be async, and an optional
-connect() runs first. An exception leaves the outcome unknown, and ends the connection. Seedbed's
-page "The kit for servers" lists the operations and their answers.
+connect() runs first. An exception leaves the outcome unknown, and ends the connection. In a
+burst, up to 32 objects work at once. A method operate_NAME(target) is an operator's command.
+Seedbed's page "The kit for servers" lists the operations and their answers.
 """
 
 from __future__ import annotations
@@ -30,13 +31,17 @@ import os
 import queue
 import sys
 import threading
+import time
 import types
 
 TYPE_CHECKING = False  # importing `typing` would cost each start several milliseconds
 if TYPE_CHECKING:
     import asyncio
-    from collections.abc import Callable
+    from collections.abc import Callable, Iterator
     from typing import Any, NoReturn
+
+    Request = tuple[str, list[str]]  # the operation and its arguments
+    Replies = queue.SimpleQueue[tuple[int, str]]  # each with the position of its request
 
 # These may return numbers, where the others must return texts.
 _NUMERIC = ("count", "balances", "lease", "lock", "generate", "publish", "fetch")
@@ -71,18 +76,58 @@ def serve(adapter: Callable[[str], object]) -> NoReturn:
     replies = open(os.dup(1), "wb")
     os.dup2(2, 1)  # what the adapter prints goes to the log
     connections: dict[str, _Connection] = {}
-    reply = "adapter 1"
-    while True:
+
+    def send(reply: str) -> None:
         replies.write(reply.encode(errors="replace") + b"\n")
         replies.flush()
-        if not (request := sys.stdin.readline()):
-            os._exit(0)
+
+    send("adapter 1")
+    while request := sys.stdin.readline():
         operation, address, timeout_ms, *words = request.split()
+        if operation == "burst":
+            requests = [sys.stdin.readline().split() for _ in range(int(words[0]))]
+            for position, reply in _burst(adapter, address, int(timeout_ms), requests):
+                send(f"{position} {reply}")
+            continue
         if operation == "connect":
             connections[address] = _Connection(adapter, address)
         reply = connections[address].call(operation, words, int(timeout_ms))
         if reply.startswith("error "):
             connections.pop(address).close()
+        send(reply)
+    os._exit(0)
+
+
+def _burst(adapter: Callable[[str], object], address: str, timeout_ms: int,
+           requests: list[list[str]]) -> Iterator[tuple[int, str]]:
+    """Connects once for each request, and then sends them together. Yields each reply."""
+    connections = [_Connection(adapter, address) for _ in requests]
+    connects: dict[int, Request] = dict.fromkeys(range(len(requests)), ("connect", []))
+    connected: dict[int, Request] = {}
+    for position, reply in _call_all(connections, connects, timeout_ms):
+        if reply.startswith("ok"):
+            connected[position] = requests[position][0], requests[position][3:]
+        else:
+            yield position, f"failed not sent: {reply}"
+    yield from _call_all(connections, connected, timeout_ms)
+    for connection in connections:
+        connection.close()
+
+
+def _call_all(connections: list[_Connection], requests: dict[int, Request],
+              timeout_ms: int) -> Iterator[tuple[int, str]]:
+    """Makes each request on the connection at its position."""
+    replies: Replies = queue.SimpleQueue()
+    for position, request in requests.items():
+        connections[position].begin(request, position, replies)
+    deadline, waiting = time.monotonic() + timeout_ms / 1000, dict(requests)
+    try:
+        while waiting:
+            position, reply = replies.get(timeout=max(deadline - time.monotonic(), 0))
+            del waiting[position]
+            yield position, reply
+    except queue.Empty:
+        yield from ((position, f"error no answer within {timeout_ms} ms") for position in waiting)
 
 
 class _Connection:
@@ -92,14 +137,17 @@ class _Connection:
         self._adapter, self._address = adapter, address
         self._object: Any = None
         self._loop: asyncio.AbstractEventLoop | None = None
-        self._requests: queue.SimpleQueue[tuple[str, list[str]] | None] = queue.SimpleQueue()
-        self._replies: queue.SimpleQueue[str] = queue.SimpleQueue()
+        self._requests: queue.SimpleQueue[tuple[Request, int, Replies] | None] = queue.SimpleQueue()
+        self._replies: Replies = queue.SimpleQueue()
         threading.Thread(target=self._work, daemon=True).start()
 
+    def begin(self, request: Request, position: int, replies: Replies) -> None:
+        self._requests.put((request, position, replies))
+
     def call(self, operation: str, words: list[str], timeout_ms: int) -> str:
-        self._requests.put((operation, words))
+        self.begin((operation, words), 0, self._replies)
         try:
-            return self._replies.get(timeout=timeout_ms / 1000)
+            return self._replies.get(timeout=timeout_ms / 1000)[1]
         except queue.Empty:
             return f"error no answer within {timeout_ms} ms"
 
@@ -107,8 +155,9 @@ class _Connection:
         self._requests.put(None)
 
     def _work(self) -> None:
-        while request := self._requests.get():
-            self._replies.put(self._attempt(*request))
+        while task := self._requests.get():
+            request, position, replies = task
+            replies.put((position, self._attempt(*request)))
         if hasattr(self._object, "close"):
             self._attempt("close", [])
         if self._loop:
@@ -131,7 +180,11 @@ class _Connection:
             if hasattr(self._object, "connect"):
                 self._awaited(self._object.connect())
             offered = [name for name in _OPERATIONS if callable(getattr(self._object, name, None))]
-            return " ".join(["ok", *offered])
+            commands = [name.replace("_", ":", 1) for name in dir(self._object)
+                        if name.startswith("operate_")]
+            return " ".join(["ok", *offered, "burst", *commands])
+        if operation == "operate":
+            operation, words = f"operate_{words[0]}", words[1:]
         arguments: list[Any] = words
         if operation == "transact":
             steps = zip(words[::3], words[1::3], words[2::3], strict=True)

@@ -70,6 +70,10 @@ pub struct Turn {
     pub number: u64,
     /// All faults have ended.
     pub is_final: bool,
+    /// How many operations the client may start at once: 1, except in some runs with workload.vary.
+    pub burst: u64,
+    /// In some of those runs: the client may give an operator's command.
+    pub is_for_operator: bool,
     node_id: String,
     end: TurnEnd,
 }
@@ -396,6 +400,8 @@ impl<S> Node<S> {
             let turn = Turn {
                 number: request.body["number"].as_u64().expect("turn"),
                 is_final: request.body["final"] == true,
+                burst: request.body["burst"].as_u64().unwrap_or(1),
+                is_for_operator: request.body["operator"] == true,
                 node_id: node.id.clone(),
                 end: TurnEnd::Reply(request),
             };
@@ -519,7 +525,7 @@ impl<S> Node<S> {
             let servers = self.servers.as_mut().expect("real servers");
             if servers.ready.get() && self.turn_handler.is_some() && !busy {
                 busy = true;
-                self.recorder.record(json!({"type": "turn"}));
+                self.recorder.record(json!({"type": "turn", "kinds": true}));
                 let sender = servers.sender.clone();
                 std::thread::spawn(move || {
                     let mut line = String::new();
@@ -555,9 +561,13 @@ impl<S> Node<S> {
     fn begin_turn(&mut self, line: &str, end: TurnEnd) {
         let words: Vec<&str> = line.split_whitespace().collect();
         self.dice = words[2].parse().expect("turn");
+        let kind = words.get(3).copied().unwrap_or("");
+        let burst = kind.strip_prefix("burst=");
         let turn = Turn {
             number: words[0].parse().expect("turn"),
             is_final: words[1] == "final",
+            burst: burst.map_or(1, |count| count.parse().expect("turn")),
+            is_for_operator: kind == "operator",
             node_id: self.id.clone(),
             end,
         };

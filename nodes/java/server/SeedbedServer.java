@@ -10,6 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
@@ -18,7 +22,8 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>Override close() and the operations of your workloads, and call {@code serve(Adapter::new)}.
  * One thread calls an object, and no operation may send a request twice. An exception leaves the
- * outcome unknown, and ends the connection. Any operation may answer failed().
+ * outcome unknown, and ends the connection. Any operation may answer failed(). In a burst, up to 32
+ * objects work at once.
  *
  * <p>The operations of counters, banks, locks, ids and logs are in interfaces, which an adapter
  * implements. Their names therefore do not collide with the methods of other adapters.
@@ -101,6 +106,15 @@ public abstract class SeedbedServer {
 
     /** Returns values(): the offset and the value of each entry after that offset. */
     Answer fetch(String key, String after) throws Exception;
+  }
+
+  /** For an adapter that offers an operator's commands. */
+  public interface OperatorCommands {
+    /** Returns their names, which are single words. */
+    List<String> commands();
+
+    /** Gets one of those names and the IP address of any node. Returns OK or failed(). */
+    Answer operate(String command, String target) throws Exception;
   }
 
   /** The operation had no effect, and never will have. After a timeout that is not known. */
@@ -189,6 +203,14 @@ public abstract class SeedbedServer {
     replies.println("adapter 1");
     for (String line; (line = requests.readLine()) != null; ) {
       String[] words = line.split(" ");
+      if (words[0].equals("burst")) {
+        List<String[]> burst = new ArrayList<>();
+        while (burst.size() < Integer.parseInt(words[3])) {
+          burst.add(requests.readLine().split(" "));
+        }
+        serveBurst(connector, burst, replies);
+        continue;
+      }
       if (words[0].equals("connect")) {
         workers.put(words[1], new Worker(connector));
         workers.get(words[1]).start();
@@ -200,6 +222,30 @@ public abstract class SeedbedServer {
       replies.println(reply);
     }
     Runtime.getRuntime().halt(0);
+  }
+
+  /** Connects once for each request, and then sends them together. */
+  private static void serveBurst(Connector connector, List<String[]> burst, PrintStream replies)
+      throws InterruptedException {
+    CountDownLatch connected = new CountDownLatch(burst.size());
+    List<Callable<Void>> calls = new ArrayList<>();
+    for (String[] request : burst) {
+      int position = calls.size();
+      calls.add(() -> {
+        Worker worker = new Worker(connector);
+        worker.start();
+        String reply = worker.call(new String[] {"connect", request[1], request[2]});
+        connected.countDown();
+        connected.await();
+        reply = reply.startsWith("ok") ? worker.call(request) : "failed not sent: " + reply;
+        worker.requests.add(new String[0]);
+        replies.println(position + " " + reply);
+        return null;
+      });
+    }
+    ExecutorService threads = Executors.newCachedThreadPool();
+    threads.invokeAll(calls);
+    threads.shutdown();
   }
 
   private static String lineOf(Answer answer) {
@@ -273,11 +319,16 @@ public abstract class SeedbedServer {
         }
       }
       for (Class<?> workload : SeedbedServer.class.getClasses()) {
-        if (workload != Connector.class && workload.isInstance(adapter)) {
+        if (workload != OperatorCommands.class && workload.isInstance(adapter)
+            && workload != Connector.class) {
           for (Method method : workload.getMethods()) {
             operations.add(method.getName());
           }
         }
+      }
+      operations.add("burst");
+      if (adapter instanceof OperatorCommands operator) {
+        operator.commands().forEach(name -> operations.add("operate:" + name));
       }
       return "ok " + String.join(" ", operations);
     }
@@ -308,6 +359,7 @@ public abstract class SeedbedServer {
         case "generate" -> ((IdOperations) adapter).generate(words[3]);
         case "publish" -> ((LogOperations) adapter).publish(words[3], words[4]);
         case "fetch" -> ((LogOperations) adapter).fetch(words[3], words[4]);
+        case "operate" -> ((OperatorCommands) adapter).operate(words[3], words[4]);
         default -> adapter.transact(stepsIn(words));
       };
     }

@@ -4,13 +4,21 @@ from __future__ import annotations
 
 from seedbed_kit import Client, main
 
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from seedbed_kit import Change
+
 
 class UniqueIds(Client):
     needs = ("generate",)
+    has_bursts = True
     if_missing = "Create the generator in the set-up, or on first use"
 
     def turn(self, unique: str) -> None:
         self.generate(self.node.workload.key())
+
+    def begin_change(self, key: str, unique: str) -> Change:
+        return self.node.invoke("generate", key=key), ["generate", key], self.found
 
     def read_key(self, key: str) -> bool:
         """A generator cannot be read, but one that has lost its state repeats an id."""

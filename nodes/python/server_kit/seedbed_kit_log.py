@@ -7,6 +7,10 @@ import random
 import seedbed
 from seedbed_kit import Client, Reply, main, refuse, with_unwritten_key
 
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from seedbed_kit import Change
+
 BEFORE_FIRST = "-1"
 REREAD_ODDS = 0.25
 
@@ -28,6 +32,7 @@ class Log(Client):
     """Each client follows every log, and now and then reads again from an earlier offset."""
 
     needs = ("publish", "fetch")
+    has_bursts = True
     if_missing = "If the server says that the log does not exist, return MISSING"
 
     def __init__(self, node: seedbed.Node, settings: dict[str, str], command: list[str]) -> None:
@@ -45,6 +50,10 @@ class Log(Client):
             recorded = self.node.invoke("publish", {"message": seedbed.digest(value)}, key)
             if reply := self.ask_for(recorded, self.writes, "publish", key, value):
                 recorded.ok({"position": position_in(reply, "publish")})
+
+    def begin_change(self, key: str, unique: str) -> Change:
+        return (self.node.invoke("publish", {"message": unique}, key), ["publish", key, unique],
+                lambda reply: {"position": position_in(reply, "publish")})
 
     def final_keys(self) -> list[str]:
         return with_unwritten_key(self.node.workload.keys)

@@ -4,6 +4,7 @@ client      reads and writes the register of SERVER, with the language's own soc
 facts       records what the node knows, and fails an assertion; it does not call run()
 idle        calls run() with a timer, and without a turn handler
 timer       ends each turn from a timer, after an operation that an exception leaves unknown
+kinds       records the number, the width and the operator's flag of each turn
 throws      throws in its last turn, after it has ended that turn where the library allows it
 others      one mistake each, within a handler for exceptions where the language has those
 """
@@ -65,6 +66,9 @@ def varied(turn):
     value = w.value("\\u00e9")
     name = w.choose({"put": 2, "get": 1, "scan": 1})
     n.invoke(name, value, w.key()).ok([digest(value), w.keys, w.max_value_bytes])
+
+def kinds(turn):
+    n.invoke("turn").ok([turn.number, turn.burst, turn.for_operator])
 
 def throws(turn):
     threading.Thread(target=time.sleep, args=[1000]).start()
@@ -140,6 +144,11 @@ func main() {
       n.Invoke(name, value, w.Key()).OK(w.Digest(value), w.Keys, w.MaxValueBytes)
       turn.End()
     })
+  case "kinds":
+    n.OnTurn(func(turn *SeedbedTurn) {
+      n.Invoke("turn", nil, nil).OK(turn.Number, turn.Burst, turn.ForOperator)
+      turn.End()
+    })
   case "throws":
     n.OnTurn(func(turn *SeedbedTurn) {
       n.Always(true, "runs", nil)
@@ -187,6 +196,7 @@ const modes = {
     const w = n.workload, value = w.value("\\u00e9"), name = w.choose("put", "put", "get", "scan");
     n.invoke(name, value, w.key()).ok([w.digest(value), w.keys, w.maxValueBytes]);
   }),
+  kinds: turns((turn) => n.invoke("turn").ok([turn.number, turn.burst, turn.forOperator])),
   throws: turns(async (turn) => {
     n.always("a text", "runs");
     if (turn.final) throw new Error("broken handler");
@@ -249,6 +259,10 @@ class Main {
           n.invoke(name, value, w.key()).ok(List.of(w.digest(value), w.keys, w.maxValueBytes));
           turn.end();
         });
+        case "kinds" -> n.onTurn(turn -> {
+          n.invoke("turn", null).ok(List.of(turn.number, turn.burst, turn.isForOperator));
+          turn.end();
+        });
         case "throws" -> n.onTurn(turn -> {
           new Timer(); // starts a thread that keeps the program alive
           n.always(true, "runs");
@@ -308,6 +322,10 @@ fn main() {
       let (value, name) = (w.value("\\u{e9}", true), w.choose(&["put", "put", "get", "scan"]));
       let (key, result) = (w.key(), json!([w.digest(&value), w.keys(), w.max_value_bytes()]));
       n.invoke(name, value, key).ok(result);
+      turn.end();
+    }),
+    "kinds" => n.on_turn(|n, turn| {
+      n.invoke("turn", (), ()).ok(json!([turn.number, turn.burst, turn.is_for_operator]));
       turn.end();
     }),
     "throws" => n.on_turn(|n, turn| {
@@ -372,6 +390,10 @@ int main(int, char** arguments) {
     const Node::Workload w = n.workload();
     const std::string value = w.value("\\u00e9"), name = w.choose({"put", "put", "get", "scan"});
     n.invoke(name, value, w.key()).ok({w.digest(value), w.keys(), w.max_value_bytes()});
+    turn.end();
+  });
+  if (mode == "kinds") n.on_turn([&](const Node::Turn& turn) {
+    n.invoke("turn").ok({turn.number, turn.burst, turn.is_for_operator});
     turn.end();
   });
   if (mode == "throws") n.on_turn([&](const Node::Turn& turn) {

@@ -165,6 +165,23 @@ class Language:
                 self.assertRegex(op["value"], "^(\u00e9[a-z]*)?$")
                 self.assertEqual(op["result"], [long if data[64:] else op["value"], keys, 900])
 
+    def test_some_turns_are_bursts_or_an_operators_on_both_channels(self):
+        shape = """workload { operations: 60 bursts: 20 operator_percent: 50 final_operations: 1 }
+                   faults { end_ms: 3000 } limits { progress_ms: 4000 settle_ms: 0 }"""
+        on_stdin = f'{MAELSTROM} role {{ name: "kv" command: "{self.command} kinds" }}'
+        for servers in SERVERS + IDLE, on_stdin:
+            kinds = set()
+            for seed in range(1, 20):
+                scenario = servers + user(f"{self.command} kinds") + shape + KEEP_INPUT
+                self.assertEqual(self.seedbed("run", scenario, f"--seed {seed}").returncode, 0)
+                turns = [op["result"] for op in self.checker_input()["history"]]
+                self.assertEqual(turns[-1][1:], [1, False])
+                self.assertLessEqual({burst for _, burst, _ in turns}, {1, *range(8, 33)})
+                kinds |= {(burst > 1, for_operator) for _, burst, for_operator in turns}
+                if len(kinds) == 3:
+                    break
+            self.assertEqual(kinds, {(False, False), (True, False), (False, True)})
+
     def test_an_exception_in_the_last_turn_is_a_finding(self):
         self.assertIn("broken handler", self.verdict(self.alone("throws"), "violation", "c2"))
 
@@ -272,6 +289,34 @@ class PythonStyles(Project):
                                        f"seedbed.run_checker(lambda run: {statement})")
                 self.verdict(self.CLIENT + 'checker { command: "/usr/bin/python3 -B check.py" }',
                              "violation", message)
+
+    def test_a_pass_names_the_assertions_of_a_checker_that_no_run_reached(self):
+        self.write("main.py", 'import seedbed_client as sim; sim.always("a text", "runs")')
+        self.write("rules.py", """
+            class Terms:
+                def check(self, run):
+                    for seen in run.observations:
+                        run.always(seen.value > 0, "terms are positive", "it is not")
+            RULES = {"terms": lambda run: Terms().check(run)}
+            def of_another_checker(run):
+                run.always(False, "unused", "never called")""")
+        self.write("check.py", """
+            import rules, seedbed
+            def check(run):
+                rules.RULES["terms"](run)
+                run.always(run.completed, "completes", "it does not")
+                for operation in run.history:
+                    run.always(False, name="fails", message="always")
+            seedbed.run_checker(check)""")
+        scenario = self.CLIENT + 'checker { command: "/usr/bin/python3 -B check.py" }'
+        for verb, flags in ("run", "--seed 1"), ("hunt", "--seeds 2 --store none --gaps warn"):
+            ran = self.seedbed(verb, scenario, flags)
+            self.assertEqual(ran.returncode, 0, ran.stdout)
+            self.assertRegex(" ".join(ran.stdout.split()), 'unreached .*fails.*terms are positive')
+            self.assertNotIn("unused", ran.stdout)
+        ran = self.seedbed("hunt", scenario, f"{flags} --json")
+        self.assertEqual(json.loads(ran.stdout)["evidence"][0]["unreached"],
+                         ["fails", "terms are positive"])
 
     def test_a_mistake_ends_a_client_of_real_servers(self):
         for program, message in [

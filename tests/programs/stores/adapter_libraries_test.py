@@ -25,9 +25,14 @@ EXCHANGES = {
     "generate k0": "=k0",
     "publish k0 c4.1": "=k0c4.1",
     "fetch k0 -1": "list =-1 =k0",
+    "operate compact 10.0.0.2": "failed 10.0.0.2",
 }
+OFFERED = {request.split()[0] for request in EXCHANGES} - {"operate"} | {"burst", "operate:compact"}
+# `read` returns only once all three requests have begun.
+BURST = ["burst 3", "read a", "read b", "read c"]
 PYTHON = """
-import decimal, seedbed_server as kit
+import decimal, threading, seedbed_server as kit
+together = threading.Barrier(3)
 class Adapter:
     def __init__(self, address): pass
     def increment(self, key): return kit.OK
@@ -40,11 +45,14 @@ class Adapter:
     def generate(self, key): return key
     def publish(self, key, value): return key + value
     def fetch(self, key, after): return [(int(after), key.encode())]
+    def operate_compact(self, target): return kit.failed(target)
+    def read(self, key): together.wait(); return key
 kit.serve(Adapter)
 """
 GO = """package main
-import "fmt"
-func main() { Serve(func(string) (Adapter, error) { return Adapter{
+import ("fmt"; "sync")
+var together sync.WaitGroup
+func main() { together.Add(3); Serve(func(string) (Adapter, error) { return Adapter{
   Increment: func(string) (Answer, error) { return OK, nil },
   Count: func(string) (Answer, error) { return Value("-7"), nil },
   Transfer: func(a, b string, amount int64) (Answer, error) {
@@ -57,12 +65,20 @@ func main() { Serve(func(string) (Adapter, error) { return Adapter{
   Generate: func(key string) (Answer, error) { return Value(key), nil },
   Publish: func(key, value string) (Answer, error) { return Value(key + value), nil },
   Fetch: func(key, after string) (Answer, error) { return Values([]string{after, key}), nil },
+  Commands: map[string]func(string) (Answer, error){
+    "compact": func(target string) (Answer, error) { return Failed(target), nil }},
+  Read: func(key string) (Answer, error) {
+    together.Done(); together.Wait(); return Value(key), nil },
 }, nil }) }
 """
 JAVA = """import java.util.List;
 class Adapter extends SeedbedServer implements SeedbedServer.CounterOperations,
     SeedbedServer.BankOperations, SeedbedServer.LeaseOperations, SeedbedServer.LockOperations,
-    SeedbedServer.IdOperations, SeedbedServer.LogOperations {
+    SeedbedServer.IdOperations, SeedbedServer.LogOperations, SeedbedServer.OperatorCommands {
+  static final java.util.concurrent.Phaser together = new java.util.concurrent.Phaser(3);
+  public Answer read(String key) { together.arriveAndAwaitAdvance(); return value(key); }
+  public List<String> commands() { return List.of("compact"); }
+  public Answer operate(String command, String target) { return failed(target); }
   public Answer increment(String key) { return OK; }
   public Answer count(String key) { return value("-7"); }
   public Answer transfer(String a, String b, long n) { return failed(a + ">" + b + ":" + (n + 1)); }
@@ -89,15 +105,16 @@ class Case(unittest.TestCase):
         shutil.copy(NODES / library, folder)
         (folder / name).write_text(source)
         requests = [request.replace(" ", " 10.0.0.1 60000 ", 1) + "\n"
-                    for request in ("connect ", *EXCHANGES)]
+                    for request in ("connect ", *EXCHANGES, *BURST)]
         ran = subprocess.run(["sh", "-c", command], cwd=folder, input="".join(requests), text=True,
                              capture_output=True, env={**os.environ, "SEEDBED_RECORDS": os.devnull},
                              check=False)
         self.assertEqual(ran.returncode, 0, ran.stderr)
         greeting, operations, *replies = ran.stdout.splitlines()
         self.assertEqual(greeting, "adapter 1")
-        self.assertCountEqual(operations.split(), ["ok", *(one.split()[0] for one in EXCHANGES)])
-        self.assertEqual(replies, list(EXCHANGES.values()))
+        self.assertCountEqual(operations.split(), ["ok", "read", *OFFERED])
+        self.assertEqual(replies[:len(EXCHANGES)], list(EXCHANGES.values()))
+        self.assertCountEqual(replies[len(EXCHANGES):], ["0 =a", "1 =b", "2 =c"])
 
 
 class Python(Case):

@@ -108,6 +108,30 @@ class Workloads(Case):
         self.expect_pass(1, "--set", "history.consistency=strong-read-committed")
 
 
+class BurstsAndOperators(Case):
+    def test_only_a_burst_overloads_the_server(self):
+        self.write("set", "sheds_load", rest=CALM)
+        self.expect_pass(5, "--set", "workload.bursts=0", "--gaps", "warn")
+        self.expect_finding("Linearizable")
+
+    def test_only_an_operator_compacts(self):
+        self.write("set", "compaction_drops", "operates", rest=CALM)
+        self.expect_pass(5, "--set", "workload.operator_percent=0", "--gaps", "warn")
+        self.expect_finding("Linearizable")
+
+    def test_a_correct_server_passes_both_amid_faults(self):
+        for workload, consistency in (
+            ("register", ""), ("register", "sequential"), ("set", ""), ("log", ""),
+            ("at-least-once-queue", ""), ("unique-ids", ""), ("transactions", ""),
+            ("transactions", "serializable"), ("list-append", "snapshot-isolation"),
+        ):
+            with self.subTest(workload, consistency=consistency):
+                variant = "leases" if workload == "at-least-once-queue" else "operates"
+                history = f'history {{ consistency: "{consistency}" }}' if consistency else ""
+                self.write(workload, variant=variant, role="count: 2", rest=SHORT + history)
+                self.expect_pass(3, "--set", "workload.bursts=12", "--gaps", "warn")
+
+
 class PlantedBugs(Case):
     """Each bug shows in the run of one seed, which the correct server passes."""
 
@@ -282,7 +306,8 @@ class Loading(Case):
 
     def test_a_reproducer_replays_without_the_file(self):
         self.write(bug="blind_cas", rest=CALM)
-        self.execute(SEEDBED, "run", "server.textproto", "--seed", "1", "--record", "run.repro")
+        seed = str(self.hunt(10)["failures"][0]["seed"])
+        self.execute(SEEDBED, "run", "server.textproto", "--seed", seed, "--record", "run.repro")
         (self.folder / "server.textproto").unlink()
         self.assertEqual(self.result_of("replay", "run.repro")["check"], "Linearizable")
 

@@ -109,6 +109,10 @@ class Adapter:
         entries = ask(self.lines, "fetch", key, int(after))
         return [value for _, value in entries[:1]] if variant == "omits_offsets" else entries
 
+    def operate_compact(self, target):
+        with socket.create_connection((target, 7000)) as peer:
+            return ask(peer.makefile("rw"), "compact", "") and kit.OK
+
     def close(self):
         self.lines.close()
 
@@ -130,6 +134,8 @@ class AsyncAdapter:
         self.inner.close()
 
 
+if variant != "operates":
+    del Adapter.operate_compact
 if variant == "lacks_write":
     del Adapter.write
 if variant in ("sessions", "lacks_lock"):

@@ -18,6 +18,7 @@ unreliable_until = time.monotonic() + 600 if bug == "unreliable" else 0
 lock = threading.Lock()
 texts, lists, leases, cache = {}, {}, {}, {}
 numbers = {}
+waiting = []  # requests
 holders = {}  # of each lock: the holder, and a function that says whether it still has the lock
 log = os.open(f"{directory}/log", os.O_RDWR | os.O_CREAT | os.O_APPEND)
 
@@ -103,6 +104,10 @@ def answer(verb, key, *values):
     queue = lists.get(str(key), [])
     if verb == "add_to":
         return add_to(key)
+    if verb == "compact":
+        if bug == "compaction_drops":
+            lists.clear()
+        return True
     if verb == "numbers":
         return [numbers.get(one) for one in key]
     if verb == "grant":
@@ -133,6 +138,17 @@ def answer(verb, key, *values):
     return transact(key) if verb == "transact" else commit([verb, key, *values])
 
 
+def answer_in_turn(request):
+    waiting.append(request)
+    try:
+        if bug == "sheds_load" and request[0] == "push" and len(waiting) > 12:
+            return True
+        with lock:
+            return answer(*request)
+    finally:
+        waiting.remove(request)
+
+
 def forward(line):
     try:
         with socket.create_connection((primary, 7000), timeout=0.3) as upstream:
@@ -160,8 +176,7 @@ def converse(peer):
                     return
                 if mishap == 1:  # the request takes effect after the client's timeout
                     time.sleep(random.uniform(1, 30))
-                with lock:
-                    reply = json.dumps(answer(*json.loads(line)))
+                reply = json.dumps(answer_in_turn(json.loads(line)))
                 if mishap == 2:
                     return
                 peer.sendall(reply.encode() + b"\n")

@@ -95,6 +95,33 @@ class Workloads(Case):
             pauses = sum(history[i + 1]["ms"] - history[i]["ms"] > 5 for i in range(39))
             self.assertIn(pauses, expected)
 
+    def test_only_a_burst_that_a_client_has_used_is_followed_by_a_lull(self):
+        self.write("user.py", """
+            import sys, seedbed_client as sim
+            for turn in sim.turns():
+                for _ in range(turn.burst if "uses" in sys.argv else 1):
+                    sim.invoke("write", [turn.number, turn.burst]).ok()""")
+        self.write("keep.sh", """cat >input.json; echo '{"findings": []}'""")
+
+        def widths_of_turns(mode, seed):
+            self.scenario(f"{PYTHON} user.py {mode}", """checker { command: "sh keep.sh" }
+                workload { operations: 50 final_operations: 0 bursts: 3 }""", "count: 1")
+            self.drawn(seed)
+            history = json.loads((self.folder / "input.json").read_text())["history"]
+            return dict(op["value"] for op in history)
+
+        has_bursts = set()
+        for seed in range(1, 9):
+            offered, taken = widths_of_turns("ignores", seed), widths_of_turns("uses", seed)
+            self.assertGreater(len(offered), 40)
+            self.assertLessEqual(taken.items(), offered.items())
+            first = min((turn for turn, width in offered.items() if width > 1), default=51)
+            self.assertGreater(min(offered.keys() - taken.keys(), default=52), first)
+            if first < 30:
+                self.assertLess(len(taken), len(offered))
+            has_bursts.add(first < 30)
+        self.assertEqual(has_bursts, {False, True})
+
     def test_a_bug_of_large_values_is_found_and_only_its_size_stays(self):
         self.write("user.py", """
             import seedbed_client as sim

@@ -7,15 +7,17 @@ import (
 	"bufio"
 	"fmt"
 	"os"
+	"sort"
 	"strconv"
 	"strings"
+	"sync"
 	"syscall"
 	"time"
 )
 
 // Adapter is a connection to one node. Set Close, and the operations of your workloads. One
 // goroutine calls them, and none may send a request twice. An error leaves the outcome unknown, and
-// ends the connection. Any operation may answer Failed.
+// ends the connection. Any operation may answer Failed. In a burst, up to 32 of these work at once.
 type Adapter struct {
 	Read  func(key string) (Answer, error)                  // Value or Missing
 	Write func(key, value string) (Answer, error)           // OK
@@ -49,6 +51,10 @@ type Adapter struct {
 
 	Publish func(key, value string) (Answer, error) // Value: the offset
 	Fetch   func(key, after string) (Answer, error) // Values: offset, value, offset, value ...
+
+	// An operator's commands by their names, which are single words. Each gets the IP address of
+	// any node, and answers OK or Failed.
+	Commands map[string]func(target string) (Answer, error)
 }
 
 // Step is a part of a transaction. Its Kind is "read", "write" or "append".
@@ -116,28 +122,71 @@ func Serve(connect func(address string) (Adapter, error)) {
 	}
 	replies, requests := os.NewFile(uintptr(output), "replies"), bufio.NewReader(os.Stdin)
 	connections := map[string]kitConnection{}
-	for reply := "adapter 1"; ; {
-		fmt.Fprintln(replies, reply)
+	nextRequest := func() []string {
 		line, err := requests.ReadString('\n')
 		if err != nil {
 			os.Exit(0)
 		}
-		words := strings.Fields(line)
+		return strings.Fields(line)
+	}
+	fmt.Fprintln(replies, "adapter 1")
+	for {
+		words := nextRequest()
 		address := words[1]
-		if words[0] == "connect" {
-			connections[address] = kitConnection{make(chan []string), make(chan string, 1)}
-			go connections[address].work(connect)
+		if words[0] == "burst" {
+			count, _ := strconv.Atoi(words[3])
+			burst := make([][]string, count)
+			for i := range burst {
+				burst[i] = nextRequest()
+			}
+			serveBurst(connect, burst, replies)
+			continue
 		}
-		if reply = connections[address].call(words); strings.HasPrefix(reply, "error ") {
+		if words[0] == "connect" {
+			connections[address] = newKitConnection(connect)
+		}
+		reply := connections[address].call(words)
+		if strings.HasPrefix(reply, "error ") {
 			close(connections[address].requests)
 		}
+		fmt.Fprintln(replies, reply)
 	}
+}
+
+// serveBurst connects once for each request, and then sends them together.
+func serveBurst(connect func(string) (Adapter, error), burst [][]string, replies *os.File) {
+	var connected, answered sync.WaitGroup
+	connected.Add(len(burst))
+	answered.Add(len(burst))
+	for position, request := range burst {
+		go func(position int, request []string) {
+			defer answered.Done()
+			connection := newKitConnection(connect)
+			defer close(connection.requests)
+			reply := connection.call([]string{"connect", request[1], request[2]})
+			connected.Done()
+			connected.Wait()
+			if strings.HasPrefix(reply, "ok") {
+				reply = connection.call(request)
+			} else {
+				reply = "failed not sent: " + reply
+			}
+			fmt.Fprintln(replies, position, reply)
+		}(position, request)
+	}
+	answered.Wait()
 }
 
 // A kitConnection is closed by its own goroutine, once no call is in progress.
 type kitConnection struct {
 	requests chan []string
 	replies  chan string
+}
+
+func newKitConnection(connect func(string) (Adapter, error)) kitConnection {
+	connection := kitConnection{make(chan []string), make(chan string, 1)}
+	go connection.work(connect)
+	return connection
 }
 
 func (connection kitConnection) call(request []string) string {
@@ -184,7 +233,12 @@ func (a Adapter) operations() (names string) {
 			names += " " + name
 		}
 	}
-	return names
+	var commands []string
+	for name := range a.Commands {
+		commands = append(commands, " operate:"+name)
+	}
+	sort.Strings(commands)
+	return names + " burst" + strings.Join(commands, "")
 }
 
 func (a Adapter) perform(operation string, words []string) (Answer, error) {
@@ -225,6 +279,8 @@ func (a Adapter) perform(operation string, words []string) (Answer, error) {
 		return a.Generate(words[0])
 	case "publish":
 		return a.Publish(words[0], words[1])
+	case "operate":
+		return a.Commands[words[0]](words[1])
 	case "fetch":
 		return a.Fetch(words[0], words[1])
 	}
