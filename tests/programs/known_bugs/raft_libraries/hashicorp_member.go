@@ -74,6 +74,35 @@ func (s snapshot) Persist(sink raft.SnapshotSink) error {
 	return err
 }
 
+// termRecorder records each term that the member stores, and the terms in which it leads.
+type termRecorder struct {
+	raft.StableStore
+	lock sync.Mutex
+	term uint64
+}
+
+func (t *termRecorder) SetUint64(key []byte, value uint64) error {
+	if string(key) != "CurrentTerm" {
+		return t.StableStore.SetUint64(key, value)
+	}
+	t.lock.Lock()
+	defer t.lock.Unlock()
+	must(t.StableStore.SetUint64(key, value))
+	t.term = value
+	node.Observe("term", Body{"term": value, "leads": false})
+	return nil
+}
+
+// noteLeadership is the filter of an observer, which the library calls as its state changes.
+func (t *termRecorder) noteLeadership(observation *raft.Observation) bool {
+	if state, ok := observation.Data.(raft.RaftState); ok && state == raft.Leader {
+		t.lock.Lock()
+		defer t.lock.Unlock()
+		node.Observe("term", Body{"term": t.term, "leads": true})
+	}
+	return false
+}
+
 type member struct {
 	raft        *raft.Raft
 	registers   *registers
@@ -102,6 +131,18 @@ func (m *member) readLocally(key string) (any, error) {
 func (m *member) execute(c command) (any, error) {
 	if c[0] == "peek" {
 		return m.registers.peek(c[1].(string)), nil
+	}
+	if c[0] == "transfer" {
+		target := c[1].(string) + raftPort
+		for _, server := range m.raft.GetConfiguration().Configuration().Servers {
+			if string(server.Address) == target {
+				return nil, m.raft.LeadershipTransferToServer(server.ID, server.Address).Error()
+			}
+		}
+		return nil, nil
+	}
+	if c[0] == "snapshot" {
+		return nil, m.raft.Snapshot().Error()
 	}
 	if c[0] == "read" && !m.logsReads {
 		return m.readLocally(c[1].(string))
@@ -178,8 +219,10 @@ func start(config *raft.Config, directory string, fsm raft.FSM, servers []raft.S
 	if !errors.Is(err, raft.ErrCantBootstrap) {
 		must(err)
 	}
-	started, err := raft.NewRaft(config, fsm, store, store, snapshots, transport)
+	terms := &termRecorder{StableStore: store}
+	started, err := raft.NewRaft(config, fsm, store, terms, snapshots, transport)
 	must(err)
+	started.RegisterObserver(raft.NewObserver(nil, false, terms.noteLeadership))
 	return started
 }
 

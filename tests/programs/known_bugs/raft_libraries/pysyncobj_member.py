@@ -54,6 +54,10 @@ class Registers(SyncObj):
 def answer(registers, *command):
     if command[0] == "peek":
         return "ok", registers.values.get(command[1])
+    if command[0] == "snapshot":
+        return "ok", registers.forceLogCompaction()
+    if command[0] == "transfer":
+        return "fail", "the library has no transfers of leadership"
     try:
         return "ok", registers.execute(*command, sync=True, timeout=1)
     except SyncObjException as error:
