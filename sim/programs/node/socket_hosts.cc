@@ -204,9 +204,12 @@ class ClientHost final : public Process {
 
   void start_client() {
     machine_.intercept_records([this](std::string_view line) {
-      const bool asks = asks_for_turn(line);
+      const bool asks = (!line.empty() && line == last_request_) || asks_for_turn(line);
       wants_turn_ |= asks;
-      if (asks) takes_kinds_ = field(parse_object(line), "kinds") == Json(true);
+      if (asks && line != last_request_) {  // a program repeats one line, which is parsed once
+        last_request_ = line;
+        takes_kinds_ = field(parse_object(line), "kinds") == Json(true);
+      }
       return asks;
     });
     JobOptions options = job_of_role(machine_, machine_.plan().command.line);
@@ -240,6 +243,7 @@ class ClientHost final : public Process {
   ClientTask task_;
   std::shared_ptr<Job> client_;
   bool wants_turn_ = false;
+  std::string last_request_;  // for a turn
   bool takes_kinds_ = false;  // the program has said that it can read a fourth word
 };
 
