@@ -15,8 +15,8 @@ struct SeenFunction {
 
 struct FunctionRecord {
   std::vector<SeenFunction> seen;   // by a survey; a name may occur several times
-  uint64_t awaited = 0;             // the first so many of the run's candidates were
-  std::vector<std::string> struck;  // the functions of those that were entered
+  uint64_t awaited = 0;             // how many candidates were awaited, from the first on
+  std::vector<std::string> struck;  // the functions in which a fault began
 };
 
 }  // namespace seedbed

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <array>
 #include <csignal>
+#include <optional>
 #include <utility>
 
 #include "sim/child/runtimes.h"
@@ -147,9 +148,15 @@ class ServerHost final : public Process, public SocketOwner {
   ServerFaults faults_{machine_, server_};
 };
 
-bool asks_for_turn(std::string_view line) {
-  return line.find("\"turn\"") != std::string_view::npos &&
-         field(parse_object(line), "type") == "turn";
+struct TurnRequest {
+  bool with_kind = false;  // the program can read a fourth word
+};
+
+std::optional<TurnRequest> turn_request_in(std::string_view line) {
+  if (line.find("\"turn\"") == std::string_view::npos) return std::nullopt;
+  const Json record = parse_object(line);
+  if (field(record, "type") != "turn") return std::nullopt;
+  return TurnRequest{.with_kind = field(record, "kinds") == Json(true)};
 }
 
 std::string line_of_turn(const Turn& turn, bool with_kind) {
@@ -204,13 +211,11 @@ class ClientHost final : public Process {
 
   void start_client() {
     machine_.intercept_records([this](std::string_view line) {
-      const bool asks = (!line.empty() && line == last_request_) || asks_for_turn(line);
-      wants_turn_ |= asks;
-      if (asks && line != last_request_) {  // a program repeats one line, which is parsed once
-        last_request_ = line;
-        takes_kinds_ = field(parse_object(line), "kinds") == Json(true);
-      }
-      return asks;
+      const std::optional<TurnRequest> request = turn_request_in(line);
+      if (!request) return false;
+      wants_turn_ = true;
+      takes_kinds_ = request->with_kind;
+      return true;
     });
     JobOptions options = job_of_role(machine_, machine_.plan().command.line);
     options.line = machine_.line_of_program(options.line);
@@ -243,8 +248,7 @@ class ClientHost final : public Process {
   ClientTask task_;
   std::shared_ptr<Job> client_;
   bool wants_turn_ = false;
-  std::string last_request_;  // for a turn
-  bool takes_kinds_ = false;  // the program has said that it can read a fourth word
+  bool takes_kinds_ = false;  // as its latest request has said
 };
 
 }  // namespace

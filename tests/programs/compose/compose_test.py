@@ -571,8 +571,12 @@ class Images(Case):
         self.assert_in_order("n2  dir", "n2  /data", "n2  12345678")
 
 
-if __name__ == "__main__":
+def main():
     result = unittest.main(exit=False).result
-    if not result.wasSuccessful():
+    if not result.wasSuccessful() or not result.testsRun:
         sys.exit(1)
     sys.exit(SKIPPED if len(result.skipped) == result.testsRun else 0)
+
+
+if __name__ == "__main__":
+    main()

@@ -13,7 +13,7 @@ import unittest
 
 sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1] / "compose"))
 
-from compose_test import FOUND, PASS, REFUSED, SKIPPED, Case
+from compose_test import FOUND, PASS, REFUSED, Case, main
 
 SOURCES = pathlib.Path(__file__).resolve().parent
 PAUSE = 'dose { fault: "pause" odds_percent: 100 duration_ms { min: 400 max: 600 } }'
@@ -100,8 +100,9 @@ class Native(Ledger):
     def test_the_faults_keep_to_the_dose_and_the_bounds(self):
         self.scenario("./ledger", PAUSE)
         self.find(APPENDS, "append_entry")
-        for lasts, hold in re.findall(r'lasts: "([\d.]+)s".*hold: "([\d.]+)s"',
-                                      self.reproducer.read_text()):
+        pauses = re.findall(r'lasts: "([\d.]+)s".*hold: "([\d.]+)s"', self.reproducer.read_text())
+        self.assertTrue(pauses)
+        for lasts, hold in pauses:
             self.assertLessEqual(float(lasts) + float(hold), 0.6001)
         self.scenario("./ledger", PAUSE + KILL + "bounds { servers_down: 0 }")
         report = self.seedbed(PASS, *HUNT, "--explorer", "functions", "--seeds", "6", "--json")
@@ -152,13 +153,6 @@ class Languages(Ledger):
         self.scenario("node lease.js", PAUSE)
         report = self.seedbed(FOUND, *HUNT, "--explorer", "functions", "--fail-fast")
         self.assertIn("pause db in the system call ", " ".join(report.split()))
-
-
-def main():
-    result = unittest.main(exit=False).result
-    if not result.wasSuccessful() or not result.testsRun:
-        sys.exit(1)
-    sys.exit(SKIPPED if len(result.skipped) == result.testsRun else 0)
 
 
 if __name__ == "__main__":

@@ -306,8 +306,8 @@ class Loading(Case):
 
     def test_a_reproducer_replays_without_the_file(self):
         self.write(bug="blind_cas", rest=CALM)
-        seed = str(self.hunt(10)["failures"][0]["seed"])
-        self.execute(SEEDBED, "run", "server.textproto", "--seed", seed, "--record", "run.repro")
+        self.execute(SEEDBED, "run", "server.textproto", "--seed", "1", "--record", "run.repro",
+                     "--set", "workload.bursts=0")
         (self.folder / "server.textproto").unlink()
         self.assertEqual(self.result_of("replay", "run.repro")["check"], "Linearizable")
 
