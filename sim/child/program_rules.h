@@ -34,11 +34,12 @@ struct ProgramRules {
   // --- Stalls ---
   bool stalls_begin_with_faults = false;  // at faults.begin_ms, if the scenario sets it
   bool stalls_await_concurrency = false;  // none come while Go initialises its packages
-  bool stalls_await_go_test = false;  // none come in Go's test runner, or before it starts a test
+  bool stalls_await_go_test = false;    // none come in Go's test runner, or before it starts a test
+  bool stalls_at_go_handovers = false;  // but some come after that runner has woken a goroutine
   bool stalls_java = false;
   int newest_python = 14;  // the minor version up to which frames are read
   bool names_unread_python = false;
-  bool reads_script_frames = false;  // reports have the frames and limits of Java and Python
+  bool reads_script_frames = false;      // reports have the frames and limits of Java and Python
   bool joins_stalls = false;  // in some runs, a thread that reaches a stalled one waits with it
   bool paces_polls_in_stalls = false;   // min_sleep_us returns in the course of a long stall
   bool paces_retries_of_spins = false;  // a loop that stays parked is retried less and less often
@@ -131,6 +132,7 @@ inline constexpr ProgramRules kFourthRules = [] {
   rules.keeps_notes_of_leaders = true;
   rules.spreads_writes_of_kit = true;
   rules.joins_stalls = true;
+  rules.stalls_at_go_handovers = true;
   rules.paces_polls_in_stalls = true;
   rules.paces_retries_of_spins = true;
   return rules;

@@ -70,9 +70,16 @@ void fill_table(Binary& binary, CodeTable& table) {
   }
 }
 
-std::vector<uint32_t> concurrency_starts_in(Binary& binary, const std::vector<CodeSite>& sites) {
+// True if `site` is a direct call of one of the `functions`, which must synchronize.
+bool calls_any(const Binary& binary, const CodeSite& site, const std::set<uint64_t>& functions) {
   constexpr uint8_t kDirectCall = 0xe8;
   constexpr uint64_t kCallBytes = 5;
+  return site.first_byte == kDirectCall && (site.kinds & CodeSite::kSync) != 0 &&
+         functions.contains(binary.file.address_of(site.offset) + kCallBytes +
+                            value_at<int32_t>(binary.file.bytes(), site.offset + 1));
+}
+
+std::vector<uint32_t> concurrency_starts_in(Binary& binary, const std::vector<CodeSite>& sites) {
   std::optional<uint64_t> main_offset;
   std::set<uint64_t> spawners;
   for (const GoFunction& function : binary.go().functions()) {
@@ -85,13 +92,8 @@ std::vector<uint32_t> concurrency_starts_in(Binary& binary, const std::vector<Co
   std::vector<uint32_t> starts;
   bool has_main = false;
   for (uint32_t i = 0; const CodeSite& site : sites) {
-    bool spawns = false;
-    if (site.first_byte == kDirectCall && (site.kinds & CodeSite::kSync) != 0) {
-      spawns = spawners.contains(binary.file.address_of(site.offset) + kCallBytes +
-                                 value_at<int32_t>(binary.file.bytes(), site.offset + 1));
-    }
     const bool is_main = site.offset == main_offset;
-    if (spawns || is_main) starts.push_back(i);
+    if (is_main || calls_any(binary, site, spawners)) starts.push_back(i);
     has_main |= is_main;
     ++i;
   }
@@ -107,7 +109,8 @@ bool is_go_test_function(std::string_view name) {
 }
 
 // The package `testing`, and what it calls for the name of each test, selected or not. A stall
-// within one of the others shows nothing that a stall at its call would not.
+// within one of the others shows nothing that a stall at its call would not. A test can notice a
+// stall in `testing` itself only at a handover.
 bool is_of_go_test_runner(std::string_view name) {
   constexpr std::string_view kPrefixes[] = {
       "testing.",     "testing/internal/",           "regexp.", "sync.(*Pool).", "sync.runtime_",
@@ -149,6 +152,21 @@ void add_go_tests_to(CodeTable& table, Binary& binary) {
   std::ranges::set_union(starts, signs, std::back_inserter(table.signs_of_concurrency));
 }
 
+void add_go_handovers_to(CodeTable& table, Binary& binary) {
+  std::set<uint64_t> senders;
+  for (const GoFunction& function : binary.go().functions()) {
+    if (binary.go().name_of(function) == "runtime.chansend1") senders.insert(function.begin);
+  }
+  for (const AddressRange& function : table.test_runner) {
+    auto site = std::ranges::lower_bound(table.sites, function.begin, {}, &CodeSite::offset);
+    for (bool has_sent = false; site != table.sites.end() && function.contains(site->offset);
+         ++site) {
+      if (has_sent) table.test_handovers.push_back(site - table.sites.begin());
+      has_sent = calls_any(binary, *site, senders);
+    }
+  }
+}
+
 CodeTable load_or_make_table(Binary& binary) {
   CodeTable table{.hash = fmt::format("{:016x}", hash_bytes(binary.file.bytes()))};
   if (binary.file.header().e_machine != EM_X86_64) {
@@ -163,6 +181,7 @@ CodeTable load_or_make_table(Binary& binary) {
   }
   if (table.is_go) table.concurrency_starts = concurrency_starts_in(binary, table.sites);
   if (table.is_go) add_go_tests_to(table, binary);
+  if (table.is_go) add_go_handovers_to(table, binary);
   return table;
 }
 

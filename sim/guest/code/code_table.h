@@ -40,6 +40,9 @@ struct CodeTable {
   std::vector<uint32_t> concurrency_starts;
   // These are for a test binary of Go, and in order.
   std::vector<code::AddressRange> test_runner;  // the offsets of the runner's functions
+  // The indices of the runner's sites that follow a send on a channel. There one test lets another
+  // go on, while its own goroutine has yet to end or to wait.
+  std::vector<uint32_t> test_handovers;
   // The indices of the sites at the `go` statements of other packages, and at the tests' entries.
   std::vector<uint32_t> test_starts;
   // Those of the same `go` statements, and of the entries of the functions that set a timer or

@@ -58,6 +58,11 @@ bool runs_go_test(const Thread& thread) {
   return *known;
 }
 
+bool is_go_handover(const Kernel& kernel, const CodeTable& table, size_t site) {
+  return kernel.options.rules.stalls_at_go_handovers &&
+         std::ranges::binary_search(table.test_handovers, site);
+}
+
 }  // namespace
 
 std::shared_ptr<Instruments> Instruments::make(Kernel& kernel) {
@@ -121,14 +126,13 @@ void Instruments::select_sites(Breakpoints::Module& module, Breakpoints& breakpo
   // The plan selects a listed site anyway, unless a rebuild has moved it.
   const std::vector<uint64_t> listed = kernel_.port->listed_stall_sites(module.name);
   for (uint32_t i = 0; i < sites.size(); ++i) {
-    if ((has_kind(sites[i]) && stalls_.selects(sites[i].offset, thinning)) ||
-        std::ranges::binary_search(listed, sites[i].offset))
+    const bool is_selected = (has_kind(sites[i]) && stalls_.selects(sites[i].offset, thinning)) ||
+                             std::ranges::binary_search(listed, sites[i].offset);
+    // A handover stands for all the sites of the runner, so every plan has it.
+    if ((is_selected && !(is_go_test && module.table->is_in_test_runner(sites[i]))) ||
+        (is_go_test && is_go_handover(kernel_, *module.table, i)))
       module.stall_sites.push_back({.index = i});
   }
-  if (!is_go_test) return;
-  std::erase_if(module.stall_sites, [&](const Breakpoints::StallSite& site) {
-    return module.table->is_in_test_runner(sites[site.index]);
-  });
 }
 
 void Instruments::fill_caches(const Thread& thread) const {
@@ -293,9 +297,12 @@ void Instruments::choose_stall_at(Thread& thread, const Breakpoints::Hit& hit) {
   if (hit.site->rests > 0)
     place += fmt::format(" from {} ms", hit.site->since / std::chrono::milliseconds(1));
   // A goroutine moves between threads, so the visits of all threads count together.
-  const Duration length =
-      stalls_.choose({hit.module->table->is_go ? std::string_view("any") : thread.lineage, place})
-          .length;
+  const CodeTable& table = *hit.module->table;
+  const Stalls::Point point{
+      .thread = table.is_go ? std::string_view("any") : thread.lineage,
+      .place = place,
+      .has_any_scale = is_go_handover(kernel_, table, hit.code - table.sites.data())};
+  const Duration length = stalls_.choose(point).length;
   length > Duration::zero() ? stalls_.begin(thread, length, "", hit.address)
                             : stalls_.join(thread, hit.address);
 }

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <bit>
 
 #include "sim/core/check.h"
 #include "sim/core/hash.h"
@@ -26,6 +27,8 @@ constexpr Duration kMinDebtOfStall = std::chrono::microseconds(700);
 constexpr int64_t kMaxHalvings = 12;
 // The odds at a place fall with its visits, so that rare places get their share of the stalls.
 constexpr uint64_t kVisitsAtFullOdds = 32;
+// Linux's timer slack. A runtime needs a sleep of this length to hand work to another thread.
+constexpr Duration kSmallestScale = std::chrono::microseconds(50);
 constexpr size_t kFramesOfStall = 3;
 constexpr size_t kFramesSearchedForStall = 12;
 constexpr size_t kScriptFramesSearchedForStall = 48;
@@ -155,9 +158,12 @@ Stalls::Choice Stalls::choose(const Point& point) {
                           << halvings;
   const Ratio odds(halvings < kMaxHalvings ? std::min<uint64_t>(point.weight, one_in) : 0,
                    std::min<uint64_t>(one_in, 1 << 30));
-  const Duration chosen = kernel_.port->choose_stall(name, visit, odds, plan_.longest);
-  return {StallExperiment::length_at(kernel_, name, visit, chosen),
-          scramble(mix(mix(plan_.seed, key), visit))};
+  const uint64_t bits = scramble(mix(mix(plan_.seed, key), visit));
+  Duration longest = plan_.longest;
+  if (const uint64_t ratio = longest / kSmallestScale; point.has_any_scale && ratio > 0)
+    longest /= int64_t{1} << seedbed::below(bits, std::bit_width(ratio));
+  const Duration chosen = kernel_.port->choose_stall(name, visit, odds, longest);
+  return {StallExperiment::length_at(kernel_, name, visit, chosen), bits};
 }
 
 void Stalls::begin(Thread& thread, Duration length, std::string_view occasion, Address site) {

@@ -38,6 +38,9 @@ class Stalls {
     std::string_view place;
     uint64_t rarity = 1;  // divides the odds
     uint32_t weight = 1;  // multiplies them, for a point that stands for many places
+    // Short stalls are as likely as long ones. It is for a point at which the others have been
+    // woken already, so that what matters is in which of their steps the stall ends.
+    bool has_any_scale = false;
   };
 
   Stalls(Kernel& kernel, const StallPlan& plan) : kernel_(kernel), plan_(plan) {}

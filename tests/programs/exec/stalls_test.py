@@ -152,6 +152,25 @@ func main() {
         stalls = self.report("--seeds", "300", "./a", code=1)["run"]["stalls"]
         self.assertIn("main.add at a.go:7", "\n".join(stalls))
 
+    def build_test(self, text, *flags):
+        self.write("go.mod", "module example.com/a\n")
+        self.write("a_test.go", text)
+        self.environment.pop("GOMAXPROCS", None)
+        self.call("go", "test", "-c", "-vet=off", "-o", "t", *flags)
+
+    def test_a_goroutine_of_the_runner_can_outlive_its_subtest(self):
+        self.build_test("""package a
+import ("runtime"; "testing"; "time")
+func TestCount(t *testing.T) {
+    t.Run("first", func(*testing.T) {})
+    before := runtime.NumGoroutine()
+    time.Sleep(200 * time.Microsecond)
+    if runtime.NumGoroutine() < before { t.Fail() }
+}""")
+        report = self.report("--seeds", "300", "./t", code=1)
+        self.assertEqual(report["kind"], "race")
+        self.assertIn(" in testing.tRunner", report["run"]["stalls"][0])
+
 
 if __name__ == "__main__":
     result = unittest.main(exit=False).result
