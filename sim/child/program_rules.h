@@ -40,6 +40,7 @@ struct ProgramRules {
   int newest_python = 14;  // the minor version up to which frames are read
   bool names_unread_python = false;
   bool reads_script_frames = false;      // reports have the frames and limits of Java and Python
+  bool names_users_lines_first = false;  // a stall in any library is located by the user's code
   bool joins_stalls = false;  // in some runs, a thread that reaches a stalled one waits with it
   bool paces_polls_in_stalls = false;   // min_sleep_us returns in the course of a long stall
   bool paces_retries_of_spins = false;  // a loop that stays parked is retried less and less often
@@ -133,6 +134,7 @@ inline constexpr ProgramRules kFourthRules = [] {
   rules.spreads_writes_of_kit = true;
   rules.joins_stalls = true;
   rules.stalls_at_go_handovers = true;
+  rules.names_users_lines_first = true;
   rules.paces_polls_in_stalls = true;
   rules.paces_retries_of_spins = true;
   return rules;

@@ -54,7 +54,9 @@ class Port {
                                 Duration /*longest*/) {
     return {};
   }
-  virtual void report_stall(Duration /*length*/, std::string_view /*sentence*/) {}
+  // `is_users`: the sentence locates the stall by a line of the user's own code.
+  virtual void report_stall(Duration /*length*/, std::string_view /*sentence*/, bool /*is_users*/) {
+  }
   // For a plan that is aimed. Null while the node's places are not counted.
   virtual AimedStall* aimed_stall() { return nullptr; }
   // Null if no fault can begin in a function on this node. It must not change.

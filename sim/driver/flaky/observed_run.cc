@@ -33,6 +33,7 @@ struct ExecWatcher final : EventSink {
     } else if (event.name == exec_names::kTestReport) {
       run.test_report = event.bytes;
     } else if (event.name == kStallEvent) {
+      if (event.id != 0) run.users_stalls.insert(run.stalls.size());
       run.stalls.emplace_back(event.bytes);
     }
   }
@@ -53,6 +54,19 @@ std::vector<std::string> ObservedRun::refused_calls() const {
     for (const Fact& refusal : check.facts) calls.push_back(refusal.text);
   }
   return calls;
+}
+
+std::vector<std::string> ObservedRun::foremost_stalls(size_t count) const {
+  std::set<size_t> positions;
+  for (auto own = users_stalls.rbegin(); own != users_stalls.rend() && positions.size() < count;
+       ++own)
+    positions.insert(*own);
+  for (size_t end = stalls.size(); end > 0 && positions.size() < count; --end)
+    positions.insert(end - 1);
+  std::vector<std::string> sentences;
+  sentences.reserve(positions.size());
+  for (const size_t position : positions) sentences.push_back(stalls[position]);
+  return sentences;
 }
 
 std::string ObservedRun::printed(int descriptor) const {

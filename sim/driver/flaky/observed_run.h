@@ -4,6 +4,7 @@
 #include <filesystem>
 #include <functional>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -18,13 +19,17 @@ struct ObservedRun {
   std::vector<std::string> refused_calls() const;
   // What the command has printed to that descriptor, or to both if it is 0.
   std::string printed(int descriptor = 0) const;
+  // Up to `count` of the stalls, in their order, for a report that has no room for all. It prefers
+  // those that name a line of the user's own code, and then the latest.
+  std::vector<std::string> foremost_stalls(size_t count) const;
 
   RunResult result;
   std::optional<int> exit_code;  // 128 + the signal that killed the command; nothing: no exit
   std::vector<std::pair<int, std::string>> output;  // in order, with the descriptors
   std::vector<std::string> stalls;                  // a sentence each
-  std::string threads;                              // at a deadlock or the time limit
-  std::string test_report;                          // of a suite's runner
+  std::set<size_t> users_stalls;  // the positions of those that name a line of the user's
+  std::string threads;            // at a deadlock or the time limit
+  std::string test_report;        // of a suite's runner
 };
 
 // What the user wants of the one run that is shown.

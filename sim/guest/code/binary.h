@@ -19,6 +19,7 @@
 #include "sim/guest/code/go_table.h"
 #include "sim/guest/code/own_functions.h"
 #include "sim/guest/code/unwinder.h"
+#include "sim/guest/code/users_code.h"
 
 namespace seedbed::guest::code {
 
@@ -32,6 +33,7 @@ class Binary {
   explicit Binary(const std::string& path) : file(path) {}
 
   const GoTable& go() { return go_ ? *go_ : go_.emplace(file); }
+  const GoOrigins& go_origins() { return origins_ ? *origins_ : origins_.emplace(go()); }
   DwarfIndex& dwarf() { return dwarf_ ? *dwarf_ : dwarf_.emplace(file); }
   const Unwinder& unwinder() { return unwinder_ ? *unwinder_ : unwinder_.emplace(file, go()); }
 
@@ -43,6 +45,7 @@ class Binary {
 
  private:
   std::optional<GoTable> go_;
+  std::optional<GoOrigins> origins_;
   std::optional<DwarfIndex> dwarf_;
   std::optional<Unwinder> unwinder_;
 };

@@ -8,7 +8,6 @@
 #include <set>
 
 #include "sim/core/check.h"
-#include "sim/guest/code/known_names.h"
 
 namespace seedbed::guest::code {
 namespace {
@@ -87,7 +86,7 @@ void DwarfIndex::add_functions(Dwarf_Die parent, int depth, std::vector<Scope>& 
   }
 }
 
-DwarfPlace DwarfIndex::place_at(uint64_t address) {
+DwarfPlace DwarfIndex::place_at(uint64_t address, bool (*is_skipped)(std::string_view)) {
   const Scope* scope = find_range(units_, address);
   if (scope == nullptr) return {};
   Dwarf_Die unit = scope->die;
@@ -104,7 +103,7 @@ DwarfPlace DwarfIndex::place_at(uint64_t address) {
   }
   if (const Scope* outer = find_range(functions->second, address)) {
     std::vector<Dwarf_Die> nested = nested_functions(outer->die, address);
-    for (; nested.size() > 1 && is_library_source(place.file); nested.pop_back())
+    for (; nested.size() > 1 && is_skipped(place.file); nested.pop_back())
       move_to_call_site(unit, nested.back(), place);
     CHECK(!nested.empty());
     const Dwarf_Die function = nested.back();

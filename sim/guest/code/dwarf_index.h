@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "sim/guest/code/elf_file.h"
+#include "sim/guest/code/known_names.h"
 #include "sim/guest/code/listings.h"
 
 namespace seedbed::guest::code {
@@ -32,7 +33,8 @@ class DwarfIndex {
  public:
   explicit DwarfIndex(const ElfFile& file);
 
-  DwarfPlace place_at(uint64_t address);
+  // Inlined code from a file that `is_skipped` counts as its caller's.
+  DwarfPlace place_at(uint64_t address, bool (*is_skipped)(std::string_view) = is_library_source);
   // Visits ranges of addresses, except in units of Go.
   void for_each_line(const LineVisitor& visit) const;
 

@@ -109,6 +109,14 @@ bool is_library_source(std::string_view path) {
   return path.starts_with("/rustc/") || has("/rustlib/src/") || (has("/include/") && has("/c++/"));
 }
 
+bool is_source_of_any_library(std::string_view path) {
+  return is_library_source(path) ||
+         begins_with_any(
+             path, {"/usr/include/", "/usr/local/include/", "/usr/lib/gcc/", "/rust/deps/"}) ||
+         contains_any(path, {"/registry/src/", "/git/checkouts/", "/vendor/", "/_deps/",
+                             "/vcpkg_installed/", "/.conan2/", "/runtime/cgo/"});
+}
+
 bool is_standard_library(std::string_view soname) {
   return is_runtime_library(soname) ||
          begins_with_any(soname, {"libstdc++.", "libc++.", "libc++abi.", "libstd-"});

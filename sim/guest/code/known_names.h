@@ -28,6 +28,8 @@ bool is_go_runtime_function(std::string_view name);
 // their callers.
 bool is_library_source(std::string_view path);
 bool is_go_sync_function(std::string_view name);
+// Also true for installed headers, and for the sources that Cargo and other build tools fetch.
+bool is_source_of_any_library(std::string_view path);
 
 // True for the code of those runtimes and standard libraries, in which no fault begins. A function
 // of C++ is known by its symbol, and one of Rust by its name in the source.

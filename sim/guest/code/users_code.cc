@@ -15,6 +15,20 @@ std::string_view file_of_go_function(const code::GoTable& go, std::string_view n
   return {};
 }
 
+// `go test` generates this file, which has main.main.
+constexpr std::string_view kGoTestMain = "_testmain.go";
+
+// Only the package under test has its tests in the binary.
+std::string_view file_of_main_module(const code::GoTable& go) {
+  const std::string_view main = file_of_go_function(go, "main.main");
+  if (!main.ends_with(kGoTestMain)) return main;
+  for (const code::GoFunction& function : go.functions()) {
+    const std::string_view file = go.file_at(function, function.begin);
+    if (file.ends_with("_test.go")) return file;
+  }
+  return main;
+}
+
 // The folder of a downloaded module ends in its version. Empty for any other file.
 std::string_view downloaded_module_of(std::string_view file) {
   const size_t version = file.find("@v");
@@ -23,7 +37,7 @@ std::string_view downloaded_module_of(std::string_view file) {
 
 std::vector<code::AddressRange> users_functions_in(code::Binary& binary) {
   const code::GoTable& go = binary.go();
-  const code::GoOrigins origins(go);
+  const code::GoOrigins& origins = binary.go_origins();
   std::vector<code::AddressRange> ranges;
   for (const code::GoFunction& function : go.functions()) {
     if (origins.of(go.file_at(function, function.begin)) != code::GoOrigins::Origin::kMainModule)
@@ -36,7 +50,7 @@ std::vector<code::AddressRange> users_functions_in(code::Binary& binary) {
 
 }  // namespace
 
-code::GoOrigins::GoOrigins(const GoTable& go) : main_(file_of_go_function(go, "main.main")) {
+code::GoOrigins::GoOrigins(const GoTable& go) : main_(file_of_main_module(go)) {
   const std::string_view runtime = file_of_go_function(go, "runtime.main");
   root_ = runtime.substr(0, runtime.rfind("runtime/"));
 }
@@ -48,7 +62,7 @@ code::GoOrigins::Origin code::GoOrigins::of(std::string_view file) const {
   const bool is_like_main = top_folder(file) == top_folder(main_);
   const bool is_of_go = root_.empty() ? !is_like_main && top_folder(file).find('.') == file.npos
                                       : file.starts_with(root_);
-  if (is_of_go || !file.ends_with(".go")) return Origin::kGo;
+  if (is_of_go || !file.ends_with(".go") || file.ends_with(kGoTestMain)) return Origin::kGo;
   const bool is_main = file.find("/vendor/") == file.npos && (!root_.empty() || is_like_main) &&
                        downloaded_module_of(file) == downloaded_module_of(main_);
   return is_main ? Origin::kMainModule : Origin::kOtherModule;

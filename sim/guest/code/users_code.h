@@ -29,7 +29,7 @@ class GoOrigins {
   Origin of(std::string_view file) const;
 
  private:
-  std::string_view main_;  // the file of main.main
+  std::string_view main_;  // the file of main.main, or of a test
   std::string_view root_;  // the folder of Go's own files
 };
 

@@ -104,7 +104,9 @@ class Breakpoints {
   bool is_shared = false;        // with another thread or, in part, another process
   bool generates_code = false;
   std::shared_ptr<const HotSpotLayout> jvm;  // null unless JavaStalls has recognised one
-  Address java_loader = 0;          // of the program's class that has last started a thread
+  Address java_loader = 0;  // of the program's class that has last started a thread
+  // The paths of the files of Java classes that it has opened, each backwards.
+  std::set<std::string> class_files;
   std::optional<bool> is_go_test;   // known once its threads may stall
   bool awaits_go_test = false;      // it has yet to reach one of the `test_starts`
   bool may_be_initializing = true;  // it cannot have passed a start of concurrency unseen

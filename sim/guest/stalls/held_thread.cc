@@ -44,7 +44,7 @@ HeldThread::HeldThread(Kernel& kernel, Thread& thread, const std::string& functi
       lock_(stop.has_global_lock ? Lock::kHeld : Lock::kNone),
       name_(fmt::format("thread {} ({})", thread.lineage, thread.name)),
       function_(function),
-      place_(stop.has_stack ? place_of_stall(kernel, thread) : "") {
+      place_(stop.has_stack ? place_of_stall(kernel, thread).text : "") {
   kernel.hold(thread, kernel.now() + kUntilReleased);
 }
 
@@ -104,7 +104,7 @@ void HeldThread::report() const {
                              : fmt::format("{} was held for {} ms as it entered {}; meanwhile {}",
                                            name_, milliseconds, function_, activities());
   if (!place_.empty()) sentence += ". It was in " + place_;
-  kernel_.port->report_stall(length, sentence);
+  kernel_.port->report_stall(length, sentence, /*is_users=*/false);
 }
 
 }  // namespace seedbed::guest

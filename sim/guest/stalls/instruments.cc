@@ -17,6 +17,7 @@
 #include "sim/guest/stalls/generated_code.h"
 #include "sim/guest/stalls/stall_experiment.h"
 #include "sim/guest/stalls/test_gate.h"
+#include "sim/guest/stalls/users_lines.h"
 #include "sim/guest/trace/filter.h"
 
 namespace seedbed::guest {
@@ -233,6 +234,8 @@ void Instruments::at_call(Thread& thread) {
   const SystemCall call = thread.tracee.registers().call();
   if (changes_signal_mask(call)) return;
   const std::string_view name = arch::call_name(call.number);
+  if (call.number == SYS_openat && thread.process.breakpoints->generates_code)
+    note_class_file(thread, call.arguments[1]);
   if (!changes_only_memory(call)) {
     thread.last_call = name;
     if (kernel_.calls % kCallsPerCredit == 0) credit_ = std::min(credit_ + 1, kMaxCredit);

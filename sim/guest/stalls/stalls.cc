@@ -15,6 +15,7 @@
 #include "sim/guest/stalls/breakpoints.h"
 #include "sim/guest/stalls/stall_experiment.h"
 #include "sim/guest/stalls/test_gate.h"
+#include "sim/guest/stalls/users_lines.h"
 
 namespace seedbed::guest {
 namespace {
@@ -38,11 +39,6 @@ std::string lineage_and_name(const Thread& thread) {
   return fmt::format("{} ({})", thread.lineage, thread.name);
 }
 
-bool is_in_system_library(const SourcePlace& place) {
-  return place.is_library || place.binary.starts_with("libc.so") ||
-         place.binary.starts_with("libpthread");
-}
-
 // Begins with the user's native code that the script has called, if that has lines.
 std::string place_in_script(const Kernel& kernel, const std::vector<Frame>& native,
                             const std::vector<ScriptFrame>& script) {
@@ -52,12 +48,39 @@ std::string place_in_script(const Kernel& kernel, const std::vector<Frame>& nati
     const std::string& path = kernel.known_path(frame.path);
     if (is_python_library(path)) continue;
     const SourcePlace place = source_place_of(frame, path);
-    if (place.line > 0 && !is_in_system_library(place)) places.push_back(place.text());
+    if (place.line > 0 && !place.is_in_system_library()) places.push_back(place.text());
   }
   for (const ScriptFrame& frame : script) {
     if (places.size() < kFramesOfStall) places.push_back(frame.text());
   }
   return join_with(places, ", called from ");
+}
+
+// For a stack without lines of the user's, and for any stack under the rules before FOURTH.
+std::string innermost_frames_of(const Kernel& kernel, const Thread& thread) {
+  const std::vector<Frame> native = call_stack_of(thread.tracee, kFramesSearchedForStall);
+  // The sentence is part of the run's hash.
+  const ProgramRules& rules = kernel.options.rules;
+  const std::string unread = rules.reads_script_frames
+                                 ? unreadable_python(thread.tracee, native, rules.newest_python)
+                                 : "";
+  if (rules.reads_script_frames && unread.empty()) {
+    const std::vector<ScriptFrame> script = script_frames_of(thread, native);
+    if (!script.empty()) return place_in_script(kernel, native, script);
+  }
+  std::vector<std::string> places;
+  std::string innermost;
+  for (const Frame& frame : native) {
+    const SourcePlace place = source_place_of(frame, kernel.known_path(frame.path));
+    if (innermost.empty()) innermost = place.text();
+    if (place.is_in_system_library()) continue;
+    places.push_back(place.text());
+    if (places.size() == kFramesOfStall || place.binary.empty()) break;
+  }
+  std::string text = places.empty() ? innermost : join_with(places, ", called from ");
+  if (!unread.empty() && rules.names_unread_python)
+    text += fmt::format(" (Seedbed cannot read the frames of {})", unread);
+  return text;
 }
 
 std::string who_ran(const std::map<int, std::string>& threads) {
@@ -84,41 +107,18 @@ std::vector<ScriptFrame> script_frames_of(const Thread& thread, const std::vecto
   return frames;
 }
 
-std::string place_of_stall(const Kernel& kernel, const Thread& thread) {
-  const std::vector<Frame> native = call_stack_of(thread.tracee, kFramesSearchedForStall);
-  // The sentence is part of the run's hash.
-  const ProgramRules& rules = kernel.options.rules;
-  const std::string unread = rules.reads_script_frames
-                                 ? unreadable_python(thread.tracee, native, rules.newest_python)
-                                 : "";
-  if (rules.reads_script_frames && unread.empty()) {
-    const std::vector<ScriptFrame> script = script_frames_of(thread, native);
-    if (!script.empty()) return place_in_script(kernel, native, script);
-  }
-  std::vector<std::string> places;
-  std::string innermost;
-  for (const Frame& frame : native) {
-    const SourcePlace place = source_place_of(frame, kernel.known_path(frame.path));
-    if (innermost.empty()) innermost = place.text();
-    if (is_in_system_library(place)) continue;
-    places.push_back(place.text());
-    if (places.size() == kFramesOfStall || place.binary.empty()) break;
-  }
-  std::string text = places.empty() ? innermost : join_with(places, ", called from ");
-  if (!unread.empty() && rules.names_unread_python)
-    text += fmt::format(" (Seedbed cannot read the frames of {})", unread);
-  return text;
+StallPlace place_of_stall(const Kernel& kernel, const Thread& thread) {
+  UsersLines lines;
+  if (kernel.options.rules.names_users_lines_first)
+    lines = users_lines_of(kernel, thread, kFramesOfStall);
+  if (lines.frames.empty()) return {innermost_frames_of(kernel, thread)};
+  const std::string library = lines.library.empty() ? "" : ", and is inside " + lines.library;
+  return {join_with(lines.frames, ", called from ") + library, /*is_users=*/true};
 }
 
 std::string users_place_of(const Kernel& kernel, const Thread& thread) {
-  const std::vector<Frame> native = call_stack_of(thread.tracee, kFramesSearchedForStall);
-  const std::vector<ScriptFrame> script = script_frames_of(thread, native);
-  if (!script.empty()) return script.front().is_library ? "" : script.front().text();
-  for (const Frame& frame : native) {
-    const SourcePlace place = source_place_of(frame, kernel.known_path(frame.path));
-    if (place.line > 0 && !is_in_system_library(place)) return place.text();
-  }
-  return "";
+  const UsersLines lines = users_lines_of(kernel, thread, 1);
+  return lines.frames.empty() ? "" : lines.frames.front();
 }
 
 bool Stalls::applies(unsigned kinds) const {
@@ -175,12 +175,13 @@ void Stalls::begin(Thread& thread, Duration length, std::string_view occasion, A
   last_end_ = std::max(last_end_, now + length);
   debt_ends = std::max(debt_ends, now) + kTimePerStalledTime * std::max(added, kMinDebtOfStall);
   const int64_t microseconds = length / std::chrono::microseconds(1);
+  const StallPlace place = place_of_stall(kernel_, thread);
   current_.push_back(
       {thread.id, length,
        fmt::format("thread {} stalls for {}.{:03} ms {}{}in {}", lineage_and_name(thread),
                    microseconds / 1000, microseconds % 1000, occasion, occasion.empty() ? "" : " ",
-                   place_of_stall(kernel_, thread)),
-       now + length, thread.process.address_space, site});
+                   place.text),
+       place.is_users, now + length, thread.process.address_space, site});
 }
 
 void Stalls::join(Thread& thread, Address site) {
@@ -225,7 +226,7 @@ void Stalls::report_ended() {
         fmt::format("{}; meanwhile {} ran", stall.sentence, who_ran(stall.others));
     if (stall.joined > 0)
       sentence += fmt::format(", and {} of them waited at the same place", stall.joined);
-    kernel_.port->report_stall(stall.length, sentence);
+    kernel_.port->report_stall(stall.length, sentence, stall.is_users);
     return true;
   });
 }

@@ -28,8 +28,13 @@ std::string users_place_of(const Kernel& kernel, const Thread& thread);
 
 // Its frames in Java or Python; only the user's, if there are any.
 std::vector<ScriptFrame> script_frames_of(const Thread& thread, const std::vector<Frame>& native);
-// Its innermost frames outside of standard libraries, if there are any, in words.
-std::string place_of_stall(const Kernel& kernel, const Thread& thread);
+
+struct StallPlace {
+  std::string text;
+  bool is_users = false;  // it begins with a line of the user's own code
+};
+// Its innermost frames in the user's code, or else outside of standard libraries, or else any.
+StallPlace place_of_stall(const Kernel& kernel, const Thread& thread);
 
 class Stalls {
  public:
@@ -85,6 +90,7 @@ class Stalls {
     int thread = 0;
     Duration length{};
     std::string sentence;
+    bool is_users = false;  // as in StallPlace
     Duration end{};
     int address_space = 0;
     Address site = 0;

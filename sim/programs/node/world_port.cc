@@ -119,8 +119,8 @@ std::vector<uint64_t> WorldPort::listed_stall_sites(std::string_view module) {
   return offsets;
 }
 
-void WorldPort::report_stall(Duration length, std::string_view sentence) {
-  stalls_.emplace_back(length, sentence);
+void WorldPort::report_stall(Duration length, std::string_view sentence, bool is_users) {
+  stalls_.push_back({length, std::string(sentence), is_users});
 }
 
 void WorldPort::enable_stalls(const guest::StallPlan& plan,
@@ -155,9 +155,11 @@ void WorldPort::emit_events() {
     emit_observation(env_, kThreadSwitch.name(),
                      {.id = taken.ordinal, .value = taken.thread, .bytes = scope_text_});
   }
-  for (const auto& [length, sentence] : stalls_) {
+  for (const auto& [length, sentence, is_users] : stalls_) {
     emit_observation(env_, kStallEvent,
-                     {.value = static_cast<uint64_t>(length.count()), .bytes = sentence});
+                     {.id = is_users ? 1U : 0U,
+                      .value = static_cast<uint64_t>(length.count()),
+                      .bytes = sentence});
     reach(env_, protocol_ + kStallProbe);
   }
   for (const auto& [limitation, detail] : limitations_) emit_limitation(limitation, detail);

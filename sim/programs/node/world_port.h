@@ -61,7 +61,7 @@ class WorldPort final : public guest::Port {
   std::vector<uint64_t> listed_stall_sites(std::string_view module) override;
   Duration choose_stall(std::string_view point, uint64_t visit, Ratio odds,
                         Duration longest) override;
-  void report_stall(Duration length, std::string_view sentence) override;
+  void report_stall(Duration length, std::string_view sentence, bool is_users) override;
   guest::AimedStall* aimed_stall() override;
   guest::FunctionPort* function_port() override { return function_port_; }
   guest::SpinSites* spin_sites() override { return spin_sites_; }
@@ -90,6 +90,12 @@ class WorldPort final : public guest::Port {
   void drop_events();
 
  private:
+  struct EndedStall {
+    Duration length{};
+    std::string sentence;
+    bool is_users = false;
+  };
+
   struct Switch {
     uint64_t ordinal = 0;
     uint64_t thread = 0;
@@ -111,7 +117,7 @@ class WorldPort final : public guest::Port {
   guest::StallPlan stall_plan_;
   std::function<bool()> is_time_for_stalls_ = [] { return false; };
   std::shared_ptr<ThreadHold> hold_;
-  std::vector<std::pair<Duration, std::string>> stalls_;  // length and sentence
+  std::vector<EndedStall> stalls_;
   guest::SpinSites* spin_sites_ = nullptr;
   guest::FunctionPort* function_port_ = nullptr;
   std::vector<std::pair<guest::Limitation, std::string>> limitations_;  // with their details

@@ -6,6 +6,7 @@ import pathlib
 import shutil
 import sys
 import unittest
+import zipfile
 
 from exec_test import HERE, Case
 
@@ -90,6 +91,22 @@ class JavaRaces(Case):
 
     def test_a_race_in_a_compiled_loop_is_found_with_its_line(self):
         self.assert_found(javas()[-1], "compiled")
+
+    def test_a_stall_in_a_jar_leads_with_the_line_of_its_caller(self):
+        self.write("Pause.java", """public class Pause {
+            static void often() throws Exception { for (int i = 0; i < 99; i++) Thread.sleep(1); }
+            }""")
+        self.write("Own.java", """public class Own {
+            public static void main(String[] words) throws Exception { Pause.often(); } }""")
+        self.call("javac", "-d", ".", "Own.java", "Pause.java")
+        with zipfile.ZipFile(self.folder / "pause.jar", "w") as jar:
+            jar.write(self.folder / "Pause.class", "Pause.class")
+        (self.folder / "Pause.class").unlink()
+        run = self.report(*ALWAYS_STALL, "--set", "options.supervision.stall_at=calls", "--set",
+                          "options.supervision.max_stall_ms=1", "java", "-cp", ".:pause.jar",
+                          "Own")["run"]
+        self.assertIn(" in Own.main at Own.java:2, and is inside Pause.often at Pause.java:2;",
+                      "\n".join(run["stalls"]))
 
     def test_a_correct_program_passes_and_repeats_and_prints_nothing(self):
         command = ["java", "-cp", ".", "FarRaces", "update", "fixed"]

@@ -57,6 +57,49 @@ class Races(WithProgram):
             stalls = self.stalls_of_failure(*option("stall_at", "sync"), "./a.out")
             self.assertIn("ms in add() at a.cc:4", "\n".join(stalls))
 
+    def write_library_race(self):
+        """The race is deep in a library. A thread that has only the library's code runs on."""
+        (self.folder / "vendor").mkdir()
+        self.write("vendor/count.h", """#include <unistd.h>
+            static int count;
+            static void add(int depth) { depth ? add(depth - 1) : (void)(count = count + 1); }
+            static void* idle(void* none) { for (int i = 0; i < 99; ++i) usleep(999); return 0; }
+            """)
+        self.write("a.c", """#include <pthread.h>
+            #include "vendor/count.h"
+            void* work(void* none) { add(20); return none; }
+            int main(int words, char** unused) {
+              pthread_t other;
+              pthread_create(&other, 0, words > 1 ? idle : work, 0);
+              for (int i = 0; words > 1 && i < 20; ++i) usleep(999);
+              work(0);
+              pthread_join(other, 0);
+              return count != 2;
+            }""")
+        self.call("cc", "-g", "-pthread", "a.c")
+
+    def test_a_stall_deep_in_a_library_leads_with_the_users_line_except_under_earlier_rules(self):
+        self.write_library_race()
+        words = [*option("stall_at", "memory"), "./a.out"]
+        self.assertRegex(self.stalls_of_failure(*words)[0],
+                         r"ms in work at a.c:3 .*, and is inside add at count.h:3 ")
+        self.assertIn("ms in add at count.h:3 ",
+                      self.stalls_of_failure(*option("rules", "THIRD"), *words)[0])
+
+    def test_a_report_without_room_for_all_stalls_prefers_those_in_the_users_code(self):
+        self.write_library_race()
+        for seed in range(1, 20):
+            words = ["--seeds", f"{seed}..{seed}", "--no-shrink", *option("stall_at", "calls"),
+                     *option("max_stall_ms", 1), "./a.out", "idle"]
+            stalls = self.report(*words, code=1)["run"]["stalls"]
+            own = [stall for stall in stalls if " at a.c:" in stall]
+            if not set(own[-10:]) <= set(stalls[-10:]):
+                break
+        text = self.exec(*words, code=1).stderr
+        self.assertIn(f"({len(stalls) - 10} not shown", text)
+        for stall in own[-10:]:
+            self.assertIn(stall, text)
+
     def test_a_stall_keeps_its_meaning_without_the_others(self):
         for seed in range(1, 100):
             arguments = [*option("stall_at", "sync"), "sh", "-c", "./stalls locked; false"]
@@ -170,6 +213,21 @@ func TestCount(t *testing.T) {
         report = self.report("--seeds", "300", "./t", code=1)
         self.assertEqual(report["kind"], "race")
         self.assertIn(" in testing.tRunner", report["run"]["stalls"][0])
+
+    def test_a_stall_in_the_standard_library_leads_with_the_line_of_the_test(self):
+        for flags in ([], ["-trimpath"]):
+            self.build_test("""package a
+import ("container/list"; "testing")
+func TestPush(t *testing.T) {
+    shared, done := list.New(), make(chan bool)
+    push := func() { shared.PushBack(1); done <- true }
+    go push()
+    go push()
+    if <-done && <-done && shared.Front().Next() == nil { t.Fail() }
+}""", *flags)
+            report = self.report("--seeds", "300", *option("stall_at", "memory"), "./t", code=1)
+            self.assertRegex(report["run"]["stalls"][0],
+                             r"ms in \S+ at a_test.go:5 .*, and is inside container/list")
 
 
 if __name__ == "__main__":

@@ -77,11 +77,12 @@ std::string short_stacks(const std::string& threads) {
   return text;
 }
 
-std::string stalls_text(const std::vector<std::string>& stalls) {
+std::string stalls_text(const ObservedRun& run) {
   constexpr size_t kMaxShown = 10;
-  const size_t hidden = stalls.size() - std::min(stalls.size(), kMaxShown);
-  std::string text = hidden == 0 ? "" : fmt::format("  ({} earlier ones: see --json)\n", hidden);
-  for (size_t i = hidden; i < stalls.size(); ++i) text += fmt::format("  {}\n", stalls[i]);
+  const std::vector<std::string> shown = run.foremost_stalls(kMaxShown);
+  const size_t hidden = run.stalls.size() - shown.size();
+  std::string text = hidden == 0 ? "" : fmt::format("  ({} not shown: see --json)\n", hidden);
+  for (const std::string& stall : shown) text += fmt::format("  {}\n", stall);
   return text;
 }
 
@@ -92,7 +93,7 @@ std::string text_after_output(const ExecReport& report) {
     text += indented(short_stacks(report.run->threads));
   if (!report.evidence.empty()) text += fmt::format("seedbed: {}\n", report.evidence);
   if (!report.stalls_heading.empty())
-    text += fmt::format("seedbed: {}\n{}", report.stalls_heading, stalls_text(report.run->stalls));
+    text += fmt::format("seedbed: {}\n{}", report.stalls_heading, stalls_text(*report.run));
   for (const std::string& note : report.notes) text += fmt::format("seedbed: {}\n", note);
   if (!report.repeat_seed.empty())
     text += fmt::format("seedbed: To repeat the seed:\n  {}\n", report.repeat_seed);
