@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -49,6 +50,8 @@ class Port {
   virtual bool may_stall() { return false; }
   // The offsets in the file called `module` at which a replay has yet to stall.
   virtual std::vector<uint64_t> listed_stall_sites(std::string_view /*module*/) { return {}; }
+  // The points at which a replay has yet to stall.
+  virtual std::vector<std::string> listed_stall_points() { return {}; }
   // The length of the stall at that visit of a point, or zero.
   virtual Duration choose_stall(std::string_view /*point*/, uint64_t /*visit*/, Ratio /*odds*/,
                                 Duration /*longest*/) {

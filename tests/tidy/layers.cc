@@ -118,6 +118,7 @@ std::vector<Layer> layers_over_runs() {
         "sim/child/secrets/",
         "sim/child/test_template.h",
         "sim/child/variables.h",
+        "sim/guest/stalls/stall_experiment.h",
         "sim/guest/run_inputs.h"},
        {"fmt/", "google/protobuf/", "sqlite3.h", "sys/", "unistd.h", "signal.h"}},
       {"sim/report/",

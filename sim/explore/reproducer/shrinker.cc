@@ -8,6 +8,7 @@
 #include "sim/core/hash.h"
 #include "sim/explore/reproducer/script_edits.h"
 #include "sim/explore/stored_diagnosis.h"
+#include "sim/explore/worker_process.h"
 #include "sim/run/plan/subject.h"
 #include "sim/run/roles/program_roles.h"
 #include "sim/run/simulation.h"
@@ -213,6 +214,12 @@ std::optional<size_t> Shrinker::try_first(const std::vector<ShrinkEdit>& edits) 
     if (pool_) rejected_.insert(hash_of_trial(trials.front()));
   }
   return std::nullopt;
+}
+
+std::string Shrinker::run_in_worker(const std::function<std::string(Runner&)>& work) {
+  ++runs_;
+  return last_message_of([&](const MessageSocket& parent) { parent.send(work(runner_)); },
+                         [this] { return must_stop(); });
 }
 
 void Shrinker::find_nearest_pass() {

@@ -40,6 +40,9 @@ class Shrinker {
   }
   // Blocks. Of the lines without which the run passes, notes the one that changes the story last.
   void find_nearest_pass();
+  // Blocks. Returns what `work`, which makes one run, returns in another process; an empty string
+  // if the time ends first.
+  std::string run_in_worker(const std::function<std::string(Runner&)>& work);
 
   const Reproducer& best() const { return best_; }
   const explore::ShrinkOutcome& best_outcome() const { return outcome_; }

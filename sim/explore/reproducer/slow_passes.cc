@@ -5,6 +5,7 @@
 #include <set>
 #include <utility>
 
+#include "sim/explore/reproducer/pinned_stalls.h"
 #include "sim/explore/reproducer/script_edits.h"
 
 namespace seedbed {
@@ -182,9 +183,13 @@ void shrink_by_guesses(Shrinker& shrinker) {
   remove_kinds_of_choices(shrinker);
   keep_cited_turns(shrinker);
   keep_one_late_fault(shrinker);
+  const bool is_java = has_java_ambushes(shrinker.best().script);
+  if (is_java) pin_java_stalls(shrinker, LastChoice::kUnknown);
   shrinker.say("single choices");
   if (keep_one_of_latest_choices(shrinker, kLatestTriedAlone)) return;
   remove_late_choices(shrinker);
+  if (keep_one_of_latest_choices(shrinker, 1)) return;
+  if (!is_java) pin_java_stalls(shrinker, LastChoice::kNeeded);
   remove_early_choices(shrinker);
 }
 

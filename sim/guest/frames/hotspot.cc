@@ -116,6 +116,11 @@ std::string HotSpot::name_of(Address method) const {
                                                         "ConstMethod::_name_index"));
 }
 
+std::string HotSpot::signature_of(Address method) const {
+  return constant(constants_of(method), field<uint16_t>(field(method, "Method::_constMethod"),
+                                                        "ConstMethod::_signature_index"));
+}
+
 std::string HotSpot::name_of_class(Address type) const {
   std::string name = symbol(field(type, "Klass::_name"));
   std::ranges::replace(name, '/', '.');

@@ -44,7 +44,8 @@ class HotSpot {
   Address class_of(Address method) const;
   std::vector<Address> methods_of(Address type) const;
   std::string name_of(Address method) const;
-  std::string name_of_class(Address type) const;  // with its package
+  std::string signature_of(Address method) const;  // "(I)V"
+  std::string name_of_class(Address type) const;   // with its package
   // True for the classes of the JDK, for those that it generates, and for what is no class.
   bool is_library(Address type) const;
   code::AddressRange bytecodes_of(Address method) const;

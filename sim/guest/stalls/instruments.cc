@@ -196,6 +196,12 @@ std::optional<Stop> Instruments::before_stretch(Thread& thread) {
     aimed_.before_stretch(thread);
     return std::nullopt;
   }
+  const std::optional<Stop> stop = stall_after_call(thread, call);
+  if (!stop && !thread.held_until) java_.watch_pins(thread);
+  return stop;
+}
+
+std::optional<Stop> Instruments::stall_after_call(Thread& thread, std::string_view call) {
   if (call.empty() || thread.raised || !stalls_.applies(~0U) ||
       thread.process.breakpoints->awaits_go_test)
     return std::nullopt;

@@ -60,6 +60,7 @@ class Instruments {
  private:
   void update_breakpoints(const Thread& thread);
   void select_sites(Breakpoints::Module& module, Breakpoints& breakpoints);
+  std::optional<Stop> stall_after_call(Thread& thread, std::string_view call);
   void choose_stall_at(Thread& thread, const Breakpoints::Hit& hit);
   // Takes out a breakpoint that is no stall site.
   void lift_for_good(const Thread& thread, const Breakpoints::Hit& hit);

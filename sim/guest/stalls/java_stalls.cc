@@ -86,6 +86,7 @@ void end_ambush(Thread& thread) {
 
 void JavaStalls::before_stretch(Thread& thread, std::string_view call) {
   if (is_in_ambush(thread)) end_ambush(thread);
+  watches_pins_ = false;
   Breakpoints& process = *thread.process.breakpoints;
   if (!call.starts_with("clone") || !process.generates_code || stalls_.plan().kinds == 0 ||
       !kernel_.options.rules.stalls_java)
@@ -192,10 +193,19 @@ void JavaStalls::set_ambush(Thread& thread, std::string_view place) {
   set_registers(thread);
 }
 
+void JavaStalls::watch_pins(Thread& thread) {
+  watches_pins_ = covers(thread) && !is_in_ambush(thread) && stalls_.applies(~0U);
+  if (watches_pins_) watch(thread, pins_.watchpoints_for(thread));
+}
+
 void JavaStalls::set_registers(Thread& thread) {
   std::vector<Watchpoint> points;
   for (const Address entry : ambush_.entries) points.push_back({entry});
   points.insert(points.end(), ambush_.sites.begin(), ambush_.sites.end());
+  watch(thread, std::move(points));
+}
+
+void JavaStalls::watch(Thread& thread, std::vector<Watchpoint> points) {
   points.resize(std::min(points.size(), arch::kDebugRegisters));
   std::vector<Address> addresses;
   for (const Watchpoint& point : points) addresses.push_back(point.address);
@@ -211,6 +221,11 @@ void JavaStalls::set_registers(Thread& thread) {
 
 std::optional<Stop> JavaStalls::at_trap(Thread& thread) {
   CHECK(is_in_ambush(thread));
+  if (watches_pins_) {
+    const std::optional<Stop> stop = pins_.at_trap(thread);
+    if (!stop) watch(thread, pins_.watchpoints_for(thread));
+    return stop;
+  }
   if (ambush_.thread != thread.id || ++ambush_.traps > 2 * kMaxTrapsOfAmbush) {
     end_ambush(thread);
     return std::nullopt;

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "sim/guest/kernel.h"
+#include "sim/guest/stalls/java_pins.h"
 #include "sim/guest/stalls/stalls.h"
 #include "sim/guest/trace/watchpoints.h"
 
@@ -34,9 +35,11 @@ class JavaStalls {
   bool covers(const Thread& thread) const;
   // May set an ambush for `thread`, which is at `place`.
   void set_ambush(Thread& thread, std::string_view place);
+  // Call it last before a stretch. Without an ambush, the registers watch the thread's JavaPins.
+  void watch_pins(Thread& thread);
 
-  // True if the debug registers of `thread` are those of an ambush. They are then listed in its
-  // SpinWatch, so that the search for spin loops leaves them alone.
+  // True if the debug registers of `thread` are those of an ambush or of pins. They are then listed
+  // in its SpinWatch, so that the search for spin loops leaves them alone.
   static bool is_in_ambush(const Thread& thread);
   // A debug register has stopped such a thread. May stall it. Returns a stop that has come first.
   std::optional<Stop> at_trap(Thread& thread);
@@ -60,10 +63,13 @@ class JavaStalls {
   void follow_calls(const HotSpot& jvm, const Thread& thread);
   void scatter_sites(const HotSpot& jvm, const Thread& thread);
   void set_registers(Thread& thread);
+  void watch(Thread& thread, std::vector<Watchpoint> points);
 
   Kernel& kernel_;
   Stalls& stalls_;
   Ambush ambush_;  // of the current stretch, or an earlier one
+  JavaPins pins_{kernel_, stalls_};
+  bool watches_pins_ = false;  // in the current stretch
   bool has_registers_ = true;
 };
 

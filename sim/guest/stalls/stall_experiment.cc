@@ -5,6 +5,7 @@
 #include "sim/child/host/program_inputs.h"
 #include "sim/guest/code/runtime_files.h"
 #include "sim/guest/kernel.h"
+#include "sim/guest/stalls/java_pins.h"
 #include "sim/guest/stalls/stalls.h"
 
 namespace seedbed::guest {
@@ -83,6 +84,7 @@ Duration StallExperiment::length_at(const Kernel& kernel, const std::string& poi
   if (self == nullptr || kernel.current == nullptr) return chosen;
   const Duration added = self->arrive(kernel, *kernel.current);
   if (chosen > Duration::zero()) {
+    self->last_chosen_ = {point, visit};
     self->unfinished_.push_back(self->stalls_.size());
     self->stalls_.push_back({.point = point, .visit = visit, .place = self->places_.size() - 1});
     const Thread& late = *kernel.current;
@@ -92,6 +94,13 @@ Duration StallExperiment::length_at(const Kernel& kernel, const std::string& poi
     }
   }
   return chosen + added;
+}
+
+void StallExperiment::note_stall(const Thread& thread) {
+  static_assert(kMaxPins == arch::kDebugRegisters);
+  StallExperiment* const self = ProgramScope::inputs().stall_experiment;
+  if (self != nullptr && self->lists_pins_)
+    self->pins_[self->last_chosen_] = points_for_pin(thread);
 }
 
 }  // namespace seedbed::guest

@@ -13,6 +13,7 @@
 #include <cstdint>
 #include <map>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "sim/core/time.h"
@@ -25,6 +26,13 @@ struct Thread;
 
 class StallExperiment {
  public:
+  // A pin (java_pins.h) counts this many visits. HotSpot compiles a method after about 200 calls.
+  static constexpr uint64_t kMaxVisitsOfPin = 256;
+  // Each pin of a thread takes one of its debug registers.
+  static constexpr size_t kMaxPins = 4;
+
+  // A point, as in ChosenStall, and the number of a visit there.
+  using Visit = std::pair<std::string, uint64_t>;
   struct AddedStall {
     size_t place = 0;
     Duration length{};  // zero: none
@@ -60,6 +68,10 @@ class StallExperiment {
   // Makes the run fill late_threads(). That reads call stacks, which is slow.
   void describe_late_threads() { describes_ = true; }
   const std::map<int, LateThread>& late_threads() const { return late_threads_; }
+  // Makes the run fill pins(), which also works with several nodes. That is slow too.
+  void list_pins() { lists_pins_ = true; }
+  // For each choice that has really held a thread, the points to which it could be pinned.
+  const std::map<Visit, std::vector<std::string>>& pins() const { return pins_; }
 
   // --- For the supervisor. They do nothing in a run without an experiment. ---
 
@@ -69,6 +81,8 @@ class StallExperiment {
   // The length of the current thread's stall at a visit for which the run has `chosen` one.
   static Duration length_at(const Kernel& kernel, const std::string& point, uint64_t visit,
                             Duration chosen);
+  // The stall that was chosen last holds `thread` now.
+  static void note_stall(const Thread& thread);
 
  private:
   Duration arrive(const Kernel& kernel, const Thread& thread);
@@ -82,6 +96,9 @@ class StallExperiment {
   uint64_t calls_ = 0;              // of the node, at the last place
   bool describes_ = false;
   std::map<int, LateThread> late_threads_;
+  bool lists_pins_ = false;
+  Visit last_chosen_;
+  std::map<Visit, std::vector<std::string>> pins_;
 };
 
 }  // namespace seedbed::guest

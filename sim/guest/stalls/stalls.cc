@@ -176,6 +176,7 @@ void Stalls::begin(Thread& thread, Duration length, std::string_view occasion, A
   debt_ends = std::max(debt_ends, now) + kTimePerStalledTime * std::max(added, kMinDebtOfStall);
   const int64_t microseconds = length / std::chrono::microseconds(1);
   const StallPlace place = place_of_stall(kernel_, thread);
+  StallExperiment::note_stall(thread);
   current_.push_back(
       {thread.id, length,
        fmt::format("thread {} stalls for {}.{:03} ms {}{}in {}", lineage_and_name(thread),

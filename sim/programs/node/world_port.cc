@@ -119,6 +119,15 @@ std::vector<uint64_t> WorldPort::listed_stall_sites(std::string_view module) {
   return offsets;
 }
 
+std::vector<std::string> WorldPort::listed_stall_points() {
+  std::vector<std::string> points;
+  for (const ChoiceRecord& line : env_.scheduler().choices().unmatched()) {
+    if (line.site == kStallEvent && line.scope.starts_with(scope_text_ + " "))
+      points.push_back(line.scope.substr(scope_text_.size() + 1));
+  }
+  return points;
+}
+
 void WorldPort::report_stall(Duration length, std::string_view sentence, bool is_users) {
   stalls_.push_back({length, std::string(sentence), is_users});
 }

@@ -59,6 +59,7 @@ class WorldPort final : public guest::Port {
   guest::StallPlan stall_plan() override { return stall_plan_; }
   bool may_stall() override { return odds_ && is_time_for_stalls_(); }
   std::vector<uint64_t> listed_stall_sites(std::string_view module) override;
+  std::vector<std::string> listed_stall_points() override;
   Duration choose_stall(std::string_view point, uint64_t visit, Ratio odds,
                         Duration longest) override;
   void report_stall(Duration length, std::string_view sentence, bool is_users) override;

@@ -108,6 +108,16 @@ class JavaRaces(Case):
         self.assertIn(" in Own.main at Own.java:2, and is inside Pause.often at Pause.java:2;",
                       "\n".join(run["stalls"]))
 
+    def test_shrinking_pins_the_stall_of_a_race_to_its_bytecode(self):
+        command = [javas()[0], "-cp", ".", "FarRaces", "map", "bug"]
+        report = self.report("--seeds", "100", *command, code=1)
+        self.assertEqual((report["kind"], len(report["run"]["stalls"])), ("race", 1))
+        self.assertIn(" in FarRaces.claim at FarRaces.java:", report["run"]["stalls"][0])
+        self.assertIn(" in Java at FarRaces.claim()V+",
+                      pathlib.Path(report["reproducer"]).read_text())
+        again = self.report("--replay", report["reproducer"], code=1)
+        self.assertEqual(again["run"]["trace_hash"], report["run"]["trace_hash"])
+
     def test_a_correct_program_passes_and_repeats_and_prints_nothing(self):
         command = ["java", "-cp", ".", "FarRaces", "update", "fixed"]
         self.exec(*ALWAYS_STALL, "--seeds", "4", "--twice", "1000", *command)
