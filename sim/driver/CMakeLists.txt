@@ -8,11 +8,8 @@ seedbed_library(driver DEPENDS
   COLD EXCEPT ${optional})
 seedbed_library(driver_optional DEPENDS
   seedbed::driver seedbed::run seedbed::guest seedbed::image seedbed::program_plan
-  seedbed::compose seedbed::examples
+  seedbed::compose seedbed::examples seedbed::runners
   COLD ONLY ${optional})
 seedbed_link_optional(seedbed_driver seedbed::driver_optional)
 target_link_libraries(seedbed_driver_optional PRIVATE
   $<BUILD_INTERFACE:nlohmann_json::nlohmann_json>)
-seedbed_text_files(seedbed_driver_optional seedbed native_plugins
-  ${CMAKE_CURRENT_SOURCE_DIR}/flaky/plugins record_node.cjs SeedbedRecorder.java SeedbedSuite.java
-  SeedbedPlatform.java SeedbedJUnit4.java SeedbedWarmUp.java build_agent.sh record_call.sh)

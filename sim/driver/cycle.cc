@@ -13,6 +13,7 @@
 #include "sim/explore/twice.h"
 #include "sim/run/gaps/futile_faults.h"
 #include "sim/run/plan/subject.h"
+#include "sim/run/roles/exec_scenario.h"
 #include "sim/run/roles/scenario_inputs.h"
 
 namespace seedbed {
@@ -46,9 +47,12 @@ void store_searches(const ExampleSearches& searches, Store& store, CampaignResul
 }  // namespace
 
 KeptResult Cycle::replay(const StoredReproducer& kept, const KeptOptions& options) {
-  if (!has_trial(kept.reproducer.scenario)) return judge_kept(runner(), kept, options, context_);
+  const Scenario& scenario = kept.reproducer.scenario;
+  if (!has_trial(scenario) && !is_of_exec(scenario))
+    return judge_kept(runner(), kept, options, context_);
   runner_.reset();
-  return judge_kept_trial(kept, options, context_);
+  return is_of_exec(scenario) ? judge_kept_command(kept, options, context_)
+                              : judge_kept_trial(kept, options, context_);
 }
 
 CampaignResult Cycle::hunt(CampaignOptions options, bool shows_progress) {

@@ -107,7 +107,7 @@ std::string quoted_text(std::string_view value) {
   std::string text = "\"";
   for (const char c : value) {
     if (c == '"' || c == '\\') text += '\\';
-    text += c;
+    text += c == '\n' ? std::string_view("\\n") : std::string_view(&c, 1);
   }
   return text + '"';
 }

@@ -84,6 +84,11 @@ std::vector<Layer> layers_of_projects() {
        {"sim/core/", "sim/child/", "sim/history/formats/encoding.h", "sim/run/",
         "sim/programs/plan/"},
        {"fmt/", "google/protobuf/", "nlohmann/", "fnmatch.h", "zlib.h"}},
+      // Knows the test runners. It runs nothing itself: the driver lends it a SuiteHost.
+      {"sim/runners/",
+       {"sim/core/", "sim/child/variables.h", "sim/guest/code/", "sim/guest/files/record_file.h",
+        "sim/guest/stalls/test_gate.h", "sim/run/text/text_blocks.h"},
+       {"fmt/", "nlohmann/", "re2/", "unistd.h"}},
       // Turns Compose files into scenarios. The one door to libyaml.
       {"sim/compose/",
        {"sim/core/", "sim/child/", "sim/history/formats/encoding.h", "sim/run/",
@@ -134,7 +139,7 @@ std::vector<Layer> layers_over_runs() {
       {"sim/driver/",
        {"sim/core/", "sim/child/", "sim/guest/", "sim/image/", "sim/history/formats/", "sim/run/",
         "sim/programs/plan/", "sim/programs/supervision.pb.h", "sim/compose/", "sim/examples/",
-        "sim/explore/", "sim/report/"},
+        "sim/runners/", "sim/explore/", "sim/report/"},
        {"boost/uuid/", "fmt/", "nlohmann/", "sys/", "fcntl.h", "unistd.h"}},
   };
 }
@@ -151,7 +156,7 @@ std::vector<Layer> layers_above_sim() {
       // The same for servers that open their own sockets and files.
       {"protocols/servers/",
        {"sim/child/", "sim/guest/", "sim/check/", "sim/fault/catalogue.h", "sim/history/",
-        "sim/examples/", "sim/programs/", "sim/run/", "sim/workload/"},
+        "sim/examples/", "sim/programs/", "sim/run/", "sim/runners/", "sim/workload/"},
        {"fmt/", "google/protobuf/", "nlohmann/", "re2/", "sqlite3.h"}},
       // The template of a protocol.
       {"nodes/cpp/protocol/", {"sim/", "tools/cli/cli.h"}, {"gtest/"}},

@@ -110,7 +110,7 @@ class ExecHost final : public Process {
 
   void emit_output() {
     for (auto& [descriptor, bytes] : output_) {
-      if (runner_) runner_->read_output(bytes);
+      if (runner_) runner_->read_output(descriptor, bytes);
       emit(exec_names::kOutput, descriptor, bytes);
     }
     output_.clear();
@@ -147,7 +147,10 @@ std::optional<Objection> objection_to_exec(const Setup& setup) {
     return Objection{"options.exec", "options.exec is for a single node without a set-up"};
   if (exec.time_limit_ms() < 1 || exec.output_limit_mib() < 1)
     return Objection{"options.exec", "options.exec needs time_limit_ms and output_limit_mib"};
-  if (exec_names::has_plugin(exec.runner()) && exec.seeds_per_start() > 1)
+  const runners::TestRunner* const runner = runners::runner_named(exec.runner());
+  if (runner == nullptr && !exec.runner().empty())
+    return Objection{"options.exec.runner", "options.exec.runner names no test runner"};
+  if (runner != nullptr && runner->has_plugin && exec.seeds_per_start() > 1)
     return Objection{"options.exec.runner", "this options.exec.runner needs seeds_per_start = 1"};
   if (exec.seeds_per_start() < 0)
     return Objection{"options.exec.seeds_per_start", "options.exec.seeds_per_start is negative"};

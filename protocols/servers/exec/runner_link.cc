@@ -1,35 +1,23 @@
 #include "protocols/servers/exec/runner_link.h"
 
-#include <fmt/format.h>
-
+#include <algorithm>
 #include <utility>
 
-#include "sim/programs/records/json.h"
+#include "sim/core/guard.h"
+#include "sim/core/strings.h"
 #include "sim/run/roles/exec_names.h"
 #include "sim/run/roles/observations.h"
+#include "sim/runners/plugins.h"
 
 namespace seedbed::servers {
-namespace {
 
-using exec_names::has_plugin;
-
-// With -test.v=test2json, this begins each line that is not a test's own output.
-constexpr char kMarkOfGo = '\x16';
-
-// Empty unless `report` is JSON, and has a text at that JSON pointer.
-std::string text_in_report(std::string_view report, const char* pointer) {
-  using programs::Json;
-  const Json json = Json::parse(report, nullptr, /*allow_exceptions=*/false);
-  const Json::json_pointer field(pointer);
-  return json.contains(field) && json[field].is_string() ? json[field].get<std::string>() : "";
-}
-
-}  // namespace
+using runners::TestEnd;
 
 RunnerLink::RunnerLink(const wire::Exec& options, std::shared_ptr<CommandStart> start)
     : options_(options),
+      runner_(*runners::runner_named(options.runner())),
       start_(std::move(start)),
-      gate_({.has_plugin = has_plugin(options.runner()), .files = runner_plugins()}) {}
+      gate_({.has_plugin = runner_.has_plugin, .files = runners::simulated_plugins()}) {}
 
 bool RunnerLink::asks_for_test() {
   if (!gate_.is_waiting() || std::exchange(has_asked_, true)) return false;
@@ -45,61 +33,71 @@ void RunnerLink::choose_test(Env& env) {
   gate_.open(test());
 }
 
-void RunnerLink::read_output(std::string& bytes) {
-  const auto has = [&](const std::string& text) { return bytes.find(text) != std::string::npos; };
-  // A --gtest_output of the user's sends the report elsewhere, and leaves only this summary.
-  if (options_.runner() == "gtest") has_printed_skip_ |= has("[  PASSED  ] 0 tests.");
-  if (options_.runner() != "go") return;
-  has_marks_ |= has({kMarkOfGo});  // Go has them from 1.20 on
-  has_printed_pass_ |=
-      has(fmt::format("{}--- PASS: {} (", std::string(has_marks_ ? 1 : 0, kMarkOfGo), test()));
-  std::erase(bytes, kMarkOfGo);
+void RunnerLink::read_output(int descriptor, std::string& bytes) {
+  if (descriptor == 1) printed_ += bytes;
+  if (runner_.mark != '\0') std::erase(bytes, runner_.mark);
 }
 
-std::string RunnerLink::outcome() const {
-  if (has_plugin(options_.runner())) return text_in_report(gate_.report(), "/outcome");
-  bool has_run = !has_printed_skip_;
-  if (options_.runner() == "go") has_run = has_printed_pass_;
-  const std::string status = text_in_report(gate_.report(), "/testsuites/0/testsuite/0/status");
-  if (!status.empty())
-    has_run = status == "RUN" &&
-              text_in_report(gate_.report(), "/testsuites/0/testsuite/0/result") != "SKIPPED";
-  return has_run ? "passed" : "skipped";
+std::optional<TestEnd> RunnerLink::end_of_tests(const runners::TestResults& results) const {
+  // Without a plugin, the exit status must do if the runner has told nothing else.
+  if (!results.is_known) return runner_.has_plugin ? std::nullopt : std::optional(TestEnd::kPassed);
+  if (runner_.has_plugin && !options_.together())
+    return results.tests.empty() ? TestEnd::kAbsent : results.tests.front().end;
+  // Such a runner may retry a test, or be configured to ignore its failure.
+  if (runner_.has_plugin && results.first_failure() != nullptr) return TestEnd::kFailed;
+  if (test().empty())
+    return results.tests_that_ran().empty() ? TestEnd::kSkipped : TestEnd::kPassed;
+  TestEnd worst = TestEnd::kPassed;
+  for (const std::string& id : split(test(), '\n')) worst = std::min(worst, results.end_of(id));
+  // A runner without a plugin may leave out the tests that it skips.
+  return runner_.has_plugin ? worst : std::max(worst, TestEnd::kSkipped);
 }
 
 bool RunnerLink::is_test_sequential() const {
+  using enum runners::ConcurrencySigns;
   const guest::TestGate::Activity& activity = gate_.activity();
-  if (activity.has_sockets) return false;
-  // Go and Node.js have threads and timed waits of their own, whatever the test does.
-  if (options_.runner() == "go") return !activity.has_goroutines_or_timers;
-  if (options_.runner() == "node") return text_in_report(gate_.report(), "/activity") == "none";
-  const uint32_t threads_of_runner = options_.runner() == "rust" ? 1 : 0;
-  return activity.children <= threads_of_runner && !activity.has_timers;
+  if (activity.has_sockets || options_.together()) return false;
+  switch (runner_.signs) {
+    case kCalls: return activity.children == 0 && !activity.has_timers;
+    case kCallsBeyondOneThread: return activity.children <= 1 && !activity.has_timers;
+    case kGoroutines: return !activity.has_goroutines_or_timers;
+    case kReport: return runners::text_in_json(gate_.report(), "activity") == "none";
+    case kUnknown: break;
+  }
+  return false;
 }
 
 void RunnerLink::conclude(programs::Machine& machine, bool has_succeeded) {
   Env& env = machine.env();
-  emit_observation(env, exec_names::kTestReport, {.bytes = gate_.report()});
+  const bool is_listing = test().empty() && !options_.together();
+  runners::TestResults results;
+  if (!is_listing) {
+    const ChildDoor door;  // RE2 takes locks
+    results = runner_.read_results({printed_, gate_.report(), gate_.results()});
+  }
+  emit_observation(env, exec_names::kTestReport,
+                   {.bytes = options_.together() ? result_lines_of(results) : gate_.report()});
   if (is_test_sequential()) programs::reach(env, exec_names::kSequentialProbe);
-  if (!has_succeeded || test().empty()) return;
-  const std::string end = outcome();
-  if (end == "passed") return;
-  if (end == "failed")
+  if (!has_succeeded || is_listing) return;
+  const std::optional<TestEnd> end = end_of_tests(results);
+  if (end == TestEnd::kPassed) return;
+  if (end == TestEnd::kFailed)
     machine.break_down(
         {.cause = Cause::kExit, .what = "exited with status 0, although the test failed"});
-  if (end == "skipped") programs::reach(env, exec_names::kSkippedProbe);
-  machine.break_down(programs::not_tested(end == "skipped" ? "skipped the test"
-                                          : end == "absent"
-                                              ? "did not find the test"
-                                              : "ended without a result of the test"));
+  if (end == TestEnd::kSkipped) programs::reach(env, exec_names::kSkippedProbe);
+  machine.break_down(programs::not_tested(!end ? "ended without a result of the test"
+                                          : end == TestEnd::kSkipped ? "skipped the test"
+                                                                     : "did not find the test"));
 }
 
 void read_test_report(std::string_view report, Diagnosis& diagnosis) {
-  if (text_in_report(report, "/outcome") != "failed") return;
-  diagnosis.test = text_in_report(report, "/test");
-  diagnosis.exception = text_in_report(report, "/exception");
-  diagnosis.site = text_in_report(report, "/site");
-  diagnosis.place = text_in_report(report, "/place");
+  const runners::TestResults results = runners::read_result_lines(report);
+  const runners::TestResult* const failure = results.first_failure();
+  if (failure == nullptr || failure->test.empty()) return;
+  diagnosis.test = failure->test;
+  diagnosis.exception = failure->exception;
+  diagnosis.site = failure->site;
+  diagnosis.place = failure->place;
 }
 
 }  // namespace seedbed::servers

@@ -3,7 +3,6 @@
 // docs/decisions/0029-snapshots.md describes the exchange.
 #pragma once
 
-#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -12,6 +11,7 @@
 #include "sim/guest/stalls/test_gate.h"
 #include "sim/programs/node/machine.h"
 #include "sim/run/branch/command_start.h"
+#include "sim/runners/test_runner.h"
 
 namespace seedbed::servers {
 
@@ -24,31 +24,27 @@ class RunnerLink {
   bool asks_for_test();
   // Blocks for the pause in which a snapshot can be taken.
   void choose_test(Env& env);
-  // Go reports among its output. This takes the marks of those lines out of `bytes`.
-  void read_output(std::string& bytes);
+  // A runner may report among its output. This takes the marks of those lines out of `bytes`.
+  void read_output(int descriptor, std::string& bytes);
   // Call it when the command has exited. Blocks, and ends the run as inconclusive, if the command
   // has succeeded without running the test.
   void conclude(programs::Machine& machine, bool has_succeeded);
 
  private:
-  // "passed", "failed", "skipped", or "absent" if the runner has not found the test.
-  std::string outcome() const;
+  // The worst end of the chosen tests. Nothing if a plugin has not reported.
+  std::optional<runners::TestEnd> end_of_tests(const runners::TestResults& results) const;
   bool is_test_sequential() const;
   const std::string& test() const { return start_->test ? *start_->test : options_.test(); }
 
   const wire::Exec& options_;
+  const runners::TestRunner& runner_;
   std::shared_ptr<CommandStart> start_;
   guest::TestGate gate_;
   bool has_asked_ = false;
-  bool has_marks_ = false;
-  bool has_printed_pass_ = false;
-  bool has_printed_skip_ = false;
+  std::string printed_;  // to stdout
 };
 
 // Takes over the fields with which a plugin's `report` describes a failure.
 void read_test_report(std::string_view report, Diagnosis& diagnosis);
-
-// The plugins that run from /proc/seedbed, by the names of their files.
-std::map<std::string, std::string> runner_plugins();
 
 }  // namespace seedbed::servers

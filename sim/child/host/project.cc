@@ -80,9 +80,17 @@ std::string package_of(std::string_view path) {
 
 std::string source_of_module(const std::string& path) {
   const std::filesystem::path file = path;
-  if (file.parent_path().filename() != kCompiledModules) return path;
   const std::string name = file.filename();
-  return file.parent_path().parent_path() / (name.substr(0, name.find('.')) + ".py");
+  const std::string source = name.substr(0, name.find('.')) + ".py";
+  if (file.parent_path().filename() == kCompiledModules)
+    return file.parent_path().parent_path() / source;
+  // Below PYTHONPYCACHEPREFIX, the path of a module ends with the whole path of its folder.
+  if (file.extension() != ".pyc") return path;
+  const std::string folder = file.parent_path();
+  for (size_t at = folder.find('/', 1); at != std::string::npos; at = folder.find('/', at + 1)) {
+    if (auto found = host_view().canonical(folder.substr(at) + "/" + source)) return *found;
+  }
+  return path;
 }
 
 }  // namespace seedbed

@@ -14,6 +14,7 @@
 #include "sim/driver/cycle.h"
 #include "sim/driver/files/write_back.h"
 #include "sim/driver/flaky/write_order.h"
+#include "sim/explore/reproducer.pb.h"
 #include "sim/explore/reproducer/replay/byte_comparison.h"
 #include "sim/explore/reproducer/replay/differences.h"
 #include "sim/explore/reproducer/replay/failure_identity.h"
@@ -171,9 +172,9 @@ class FailureSearch {
       note_result(*reproducer, report_.run->result, context_.revision);
       note_output(*reproducer, report_.run->result);
     }
-    keep(*reproducer);
     if (choices_at(*reproducer, kStallEvent) == 0 && options_.shrinks && !context_.interrupted())
       explain_without_stalls(*reproducer);
+    keep(*reproducer);
     if (options_.shrinks && !context_.interrupted()) note_swapped_writes(*reproducer);
   }
 
@@ -226,10 +227,23 @@ class FailureSearch {
     reproducer.passes_without.clear();  // it quotes a line with its old length
   }
 
+  std::shared_ptr<explore::ExecFinding> finding_for_regress(const Reproducer& reproducer) const {
+    auto finding = std::make_shared<explore::ExecFinding>();
+    finding->set_kind(to_string(report_.kind.value_or(FailureKind::kUndecided)));
+    // Which later seeds have run depends on the workers.
+    const uint64_t own = options_.keeps_going ? report_.runs / report_.failing_seeds.size()
+                                              : reproducer.seed - options_.hunt.first_seed + 1;
+    finding->set_seeds_per_failure(std::max(options_.seeds_per_failure, own));
+    if (!options_.prints_ids || reproducer.diagnosis.test.empty())
+      finding->mutable_test()->Assign(options_.tests.begin(), options_.tests.end());
+    return finding;
+  }
+
   // By default the file is not in the command's directory, where it could change the next run.
   void keep(Reproducer reproducer) {
     reproducer.about = report_.headline;
     reproducer.origin.build = options_.build;
+    reproducer.origin.finding = finding_for_regress(reproducer);
     try {
       const std::string path =
           options_.record
@@ -374,7 +388,10 @@ class OtherFailures {
     const size_t number = first_.others.size() + 2;
     FailureSearchOptions options{.hunt = options_.hunt,
                                  .shrinks = options_.shrinks && number <= kMaxExplainedFailures,
-                                 .shrink_time = options_.shrink_time};
+                                 .shrink_time = options_.shrink_time,
+                                 .seeds_per_failure = first_.runs,
+                                 .tests = options_.tests,
+                                 .prints_ids = options_.prints_ids};
     options.hunt.first_seed = finding.seed;
     options.hunt.seeds = 1;
     options.hunt.time.reset();

@@ -45,6 +45,11 @@ struct FailureSearchOptions {
   ShrinkTime shrink_time = {};  // for each failure, with the experiments that tell its kind
   std::optional<std::string> record = {};  // the reproducer's path; none: a new temporary folder
   std::shared_ptr<const explore::TestBuild> build = {};  // for the reproducer; may be null
+  // For the reproducer too: how rare the failure is, if another hunt has shown that, and the tests
+  // that the command runs, unless the diagnosis of its failure can name the one that matters.
+  uint64_t seeds_per_failure = 0;
+  std::vector<std::string> tests = {};
+  bool prints_ids = false;  // as in TestRunner
   RunDisplay display = {};
   guest::BlockWatcher* coverage = nullptr;  // of the seeds
 };

@@ -32,7 +32,6 @@ using guest::StallExperiment;
 
 // Such a stall only lets other threads go first. It covers the few short sleeps with which a
 // runtime such as Go's hands work to another thread.
-constexpr uint64_t kShortStallUs = 250;
 // The shortest stall is found to one part in this many, or to the slack of a timer.
 constexpr uint64_t kStallPrecision = 32;
 constexpr uint64_t kStallResolutionUs = 50;

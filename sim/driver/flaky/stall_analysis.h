@@ -22,6 +22,9 @@ enum class FailureKind : uint8_t {
 // The name in JSON: "tight_timeout".
 std::string to_string(FailureKind kind);
 
+// A failure whose stalls are at most this long is a race.
+inline constexpr uint64_t kShortStallUs = 250;
+
 struct StallAnalysis {
   run::Script script;  // it fails like the given one, with the shortest stalls that were found
   bool is_shortest = false;

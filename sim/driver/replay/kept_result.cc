@@ -2,6 +2,7 @@
 
 #include "sim/core/check.h"
 #include "sim/driver/examples/trials.h"
+#include "sim/driver/flaky/kept_failure.h"
 #include "sim/explore/reproducer/replay/differences.h"
 #include "sim/explore/reproducer/replay/failure_identity.h"
 #include "sim/run/plan/subject.h"
@@ -62,6 +63,15 @@ KeptResult judge_kept(Runner& runner, const StoredReproducer& stored, const Kept
                                     .revision = context.revision,
                                     .interrupted = context.interrupted});
     if (kept.has_programs) compare_with_recording(ready, kept);
+  });
+}
+
+KeptResult judge_kept_command(const StoredReproducer& stored, const KeptOptions& options,
+                              const DriverContext& context) {
+  return judge_prepared(stored, options, context, [&](PreparedReplay& ready, KeptResult& kept) {
+    kept.result =
+        check_command_regression(ready.reproducer, ready.present, options.nearby, context);
+    compare_with_recording(ready, kept);
   });
 }
 

@@ -31,8 +31,10 @@ struct KeptResult {
 // Blocks.
 KeptResult judge_kept(Runner& runner, const StoredReproducer& stored, const KeptOptions& options,
                       const DriverContext& context);
-// The same for a reproducer with a trial of example requests. It forks, and the caller must have no
-// Runner.
+// The same for a reproducer of `exec`, and for one with a trial of example requests. They fork, and
+// the caller must have no Runner.
+KeptResult judge_kept_command(const StoredReproducer& stored, const KeptOptions& options,
+                              const DriverContext& context);
 KeptResult judge_kept_trial(const StoredReproducer& stored, const KeptOptions& options,
                             const DriverContext& context);
 

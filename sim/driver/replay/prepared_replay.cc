@@ -46,7 +46,7 @@ void turn_to_present_code(PreparedReplay& ready, const std::string& path,
   Reproducer& reproducer = ready.reproducer;
   const bool was_packed = !std::exchange(reproducer.bundle, "").empty();
   if (was_packed) move_into_checkout(reproducer, path);
-  const Rebuilt rebuilt = rebuild_test(reproducer, purpose.build_folder);
+  const Rebuilt rebuilt = rebuild_test(reproducer);
   if (rebuilt == Rebuilt::kOtherBinary)
     ready.known_changes.emplace_back("the test's binary has changed");
   const bool is_built = rebuilt == Rebuilt::kSameBinary || rebuilt == Rebuilt::kOtherBinary;
@@ -74,6 +74,26 @@ void turn_to_present_code(PreparedReplay& ready, const std::string& path,
   if (was_packed) use_present_templates(ready.present.data, reproducer.scenario.data);
 }
 
+// A suite's test keeps its old binary if that is still there, and is still right or is wanted.
+void choose_binary(PreparedReplay& ready, bool wants_present_code) {
+  if (ready.reproducer.origin.build == nullptr) return;
+  const bool is_lost = has_lost_binary(ready.reproducer);
+  const std::string is_old = "the test ran as it was last built, and not with later edits";
+  if (!is_lost && !wants_present_code) {
+    ready.remark = is_old + "; `exec --replay` and `regress` build it again";
+    return;
+  }
+  try {
+    Reproducer rebuilt = ready.reproducer;
+    const bool has_changed = rebuild_test(rebuilt) == Rebuilt::kOtherBinary;
+    if (has_changed) ready.known_changes.emplace_back("the test's binary has changed");
+    if (is_lost || has_changed) ready.reproducer = std::move(rebuilt);
+  } catch (const ConfigError& error) {
+    if (is_lost) throw;
+    ready.remark = is_old + ", because " + error.what();
+  }
+}
+
 // Learns the private values from where the recording had them, and reads the reproducer again.
 Reproducer with_private_values(const StoredReproducer& stored, bool asks_test_tool,
                                const DriverContext& context) {
@@ -82,7 +102,7 @@ Reproducer with_private_values(const StoredReproducer& stored, bool asks_test_to
   remark_on_scenario(reproducer, context);
   if (asks_test_tool && reproducer.origin.build != nullptr && reproducer.bundle.empty() &&
       !missing_secrets(to_text(reproducer.scenario)).empty())
-    rebuild_test(reproducer, {});
+    rebuild_test(reproducer);
   reproducer = parse_stored(stored.path, stored.text, context.protocols).reproducer;
   try {
     validate(reproducer.scenario, stored.path);
@@ -114,6 +134,7 @@ PreparedReplay prepare_replay(const StoredReproducer& stored, const ReplayPurpos
     turn_to_present_code(ready, stored.path, std::get<TestPresentCode>(purpose), context);
   } else if (reproducer.bundle.empty()) {
     find_ready_scenario(reproducer, context);
+    choose_binary(ready, repeat->rebuilds);
   } else {
     use_bundle(reproducer.bundle, repeat->overlays, reproducer.scenario);
   }

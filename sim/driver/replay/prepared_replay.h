@@ -4,7 +4,6 @@
 //   const RunResult result = replay(runner, ready.reproducer);
 #pragma once
 
-#include <filesystem>
 #include <optional>
 #include <string>
 #include <variant>
@@ -19,12 +18,12 @@ namespace seedbed {
 // To see the recorded run again: with the recorded scenario, and with a bundle's programs.
 struct RepeatRecordedRun {
   std::vector<std::string> overlays = {};  // files or folders that replace those of the bundle
+  bool rebuilds = false;                   // a suite's test, even if its old binary is still there
 };
 
 // To judge the code as it is now: never with a bundle's programs, nor with a suite's old binary.
 struct TestPresentCode {
   std::optional<LoadedScenario> scenario = {};  // none: the reproducer says where its file is
-  std::filesystem::path build_folder = {};      // for a test that is built; empty: a temporary one
 };
 
 using ReplayPurpose = std::variant<RepeatRecordedRun, TestPresentCode>;
@@ -34,7 +33,7 @@ struct PreparedReplay {
   Scenario present = {};  // to test the present code; it has the same inputs as the reproducer's
   std::vector<std::string> restored = {};       // the variables that got their recorded values
   std::vector<std::string> known_changes = {};  // sentences about programs, beyond the manifest
-  std::string remark = {};                      // on what was taken from the recorded scenario
+  std::string remark = {};                      // on what was taken from the recording
   bool has_other_programs = false;              // than a repeat of the recorded run would have
 };
 

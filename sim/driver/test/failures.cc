@@ -17,6 +17,7 @@
 #include "sim/driver/outcome.h"
 #include "sim/report/text.h"
 #include "sim/run/plan/subject.h"
+#include "sim/run/roles/exec_scenario.h"
 
 namespace seedbed {
 namespace {
@@ -44,13 +45,15 @@ void replay_kept_file(Cycle& cycle, const std::string& file, const TestPlan& pla
     return;
   }
   const auto guard = plan.guard(file);
-  const KeptResult judged =
-      cycle.replay(*kept, {.code = {.scenario = scenario_for_kept(kept->reproducer, plan)}});
+  const bool is_command = is_of_exec(kept->reproducer.scenario);
+  KeptOptions options;
+  if (!is_command) options.code.scenario = scenario_for_kept(kept->reproducer, plan);
+  const KeptResult judged = cycle.replay(*kept, options);
   const RegressionResult& result = judged.result;
   if (!judged.remark.empty()) test.warnings.push_back(fmt::format("{}: {}", file, judged.remark));
   const RunResult& run = result.run;
   // Of a built-in protocol, a reproducer may also be stale, or have lost its planted bug.
-  const bool is_back = !subject_of(present).is_users_code && !result.ok &&
+  const bool is_back = !is_command && !subject_of(present).is_users_code && !result.ok &&
                        kept->reproducer.scenario.mutant.empty() &&
                        classify(run.verdict) == SearchOutcome::kFinding;
   const bool failed = result.failing || is_back;
@@ -72,10 +75,27 @@ void replay_kept_file(Cycle& cycle, const std::string& file, const TestPlan& pla
     test.source_of_failing =
         result.nearby_runs == 0 ? "a kept reproducer" : "near a kept reproducer";
     test.failing = result.failing.value_or(kept->reproducer);
+  } else if (!result.ok && is_command) {  // no hunt of this test makes up for it
+    test.outcome = TestOutcome::kInconclusive;
+    test.message = fmt::format("the kept reproducer {} has shown nothing: {}", file, result.what);
   } else if (!result.ok) {
     test.warnings.push_back(fmt::format("the kept reproducer {} has shown nothing: {}{}", file,
                                         result.stale ? "it is stale; " : "", result.what));
   }
+}
+
+// Other files of that folder belong to other tests, or to `regress`.
+std::vector<fs::path> reproducers_of_exec(const fs::path& folder, const DriverContext& context) {
+  std::error_code ignored;
+  std::vector<fs::path> files = reproducers_in(folder, SubFolders::kLeftOut, ignored);
+  std::erase_if(files, [&](const fs::path& file) {
+    try {
+      return !is_of_exec(read_stored(file, context.protocols).reproducer.scenario);
+    } catch (const ConfigError&) {
+      return true;
+    }
+  });
+  return files;
 }
 
 void fail_as_nondeterministic(const CampaignFinding& finding, std::string difference,
@@ -148,11 +168,14 @@ std::string finding_headline(const CampaignFinding& finding) {
 
 void replay_kept_reproducers(Cycle& cycle, const TestPlan& plan, TestResult& test) {
   std::error_code error;
-  const std::vector<fs::path> files = reproducers_in(plan.folder, SubFolders::kLeftOut, error);
+  std::vector<fs::path> files = reproducers_in(plan.folder, SubFolders::kLeftOut, error);
   if (error && error != std::errc::no_such_file_or_directory) {
     throw ConfigError(fmt::format("{}: the kept reproducers cannot be read: {}",
                                   plan.folder.string(), error.message()));
   }
+  if (!plan.folder_of_exec.empty())
+    std::ranges::move(reproducers_of_exec(plan.folder_of_exec, cycle.context()),
+                      std::back_inserter(files));
   for (const fs::path& file : files) {
     replay_kept_file(cycle, file.string(), plan, test);
     // Ctrl-C may have struck the programs too, so the replay proves nothing.

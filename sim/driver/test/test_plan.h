@@ -24,8 +24,9 @@ enum class GapPolicy : uint8_t {
 };
 
 struct TestPlan {
-  CampaignOptions hunt;          // of one scenario
-  std::filesystem::path folder;  // of the kept reproducers; it need not exist
+  CampaignOptions hunt;                       // of one scenario
+  std::filesystem::path folder;               // of the kept reproducers; it need not exist
+  std::filesystem::path folder_of_exec = {};  // may have reproducers of `exec`; may be empty
   bool replays_kept = true;
   GapPolicy gaps = GapPolicy::kFail;
   std::vector<std::string> optional_faults;  // it is only a warning if one of these never fires

@@ -46,6 +46,7 @@ struct RegressionOptions {
   uint32_t nearby = 20;  // the most schedules to run beside the recorded one; 1 at least
   std::string revision{};
   std::function<bool()> interrupted{};  // may be empty; an interrupt makes the result inconclusive
+  bool draws_faults = true;  // false: only the nearby schedules that shift the recorded faults
 };
 
 // With the scenario that the reproducer holds.

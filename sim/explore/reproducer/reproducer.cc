@@ -142,10 +142,11 @@ uint64_t hash_from(std::string_view text, std::string_view place,
 }
 
 void write_origin(const ScenarioOrigin& origin, explore::Reproducer& head) {
-  if (origin.file.empty() && origin.hash == 0) return;
+  if (origin.file.empty() && origin.hash == 0 && origin.finding == nullptr) return;
   explore::Origin& written = *head.mutable_origin();
   written.set_file(origin.file);
   if (origin.build != nullptr) *written.mutable_build() = *origin.build;
+  if (origin.finding != nullptr) *written.mutable_finding() = *origin.finding;
   written.set_by_name(origin.by_name);
   written.mutable_set()->Assign(origin.settings.begin(), origin.settings.end());
   if (origin.hash != 0) written.set_hash(fmt::format("{:#018x}", origin.hash));
@@ -157,7 +158,9 @@ ScenarioOrigin read_origin(const explore::Origin& origin, std::string_view place
       .by_name = origin.by_name(),
       .settings = {origin.set().begin(), origin.set().end()},
       .hash = hash_from(origin.hash(), place, "origin.hash"),
-      .build = origin.has_build() ? std::make_shared<explore::TestBuild>(origin.build()) : nullptr};
+      .build = origin.has_build() ? std::make_shared<explore::TestBuild>(origin.build()) : nullptr,
+      .finding = origin.has_finding() ? std::make_shared<explore::ExecFinding>(origin.finding())
+                                      : nullptr};
 }
 
 // Of the script and the scenario in the text of a reproducer, without their white space.

@@ -19,8 +19,9 @@
 namespace seedbed {
 
 namespace explore {
+class ExecFinding;
 class TestBuild;
-}
+}  // namespace explore
 
 // How the user chose a scenario with programs, so that its present version can be loaded.
 struct ScenarioOrigin {
@@ -28,7 +29,8 @@ struct ScenarioOrigin {
   bool by_name = false;                 // the scenario's name finds it from any directory
   std::vector<std::string> settings{};  // for set_fields()
   uint64_t hash = 0;                    // hash_of_scenario(); 0: it and `settings` are unknown
-  std::shared_ptr<const explore::TestBuild> build{};  // internal: null unless a suite built it
+  std::shared_ptr<const explore::TestBuild> build{};      // internal: null unless a suite built it
+  std::shared_ptr<const explore::ExecFinding> finding{};  // internal: null unless `exec` found it
 };
 
 // Of a scenario that is not resolved. It does not depend on directories, and is never 0.

@@ -116,7 +116,8 @@ void Instruments::select_sites(Breakpoints::Module& module, Breakpoints& breakpo
   if (is_go_test && kernel_.test_gate != nullptr)
     module.watched = module.table->signs_of_concurrency;
   const StallPlan& plan = stalls_.plan();
-  if (plan.is_aimed && AimedPlaces::select_users_sites(module)) return;
+  if ((plan.is_aimed || plan.is_in_users_go_code) && AimedPlaces::select_users_sites(module))
+    return;
   const int kinds = ((plan.kinds & StallPlan::kSync) != 0 ? CodeSite::kSync : 0) |
                     ((plan.kinds & StallPlan::kMemory) != 0 ? CodeSite::kMemory : 0);
   if (kinds == 0) return;

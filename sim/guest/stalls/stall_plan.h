@@ -18,6 +18,7 @@ struct StallPlan {
   Duration limit{};           // in any run of the scenario
   bool is_aimed = false;      // the Port's AimedStall decides, instead of choices
   bool joins = false;  // a thread that reaches a site where another is stalled may wait with it
+  bool is_in_users_go_code = false;  // a program in Go has all its sites there, and no others
 };
 
 }  // namespace seedbed::guest

@@ -58,11 +58,11 @@ void TestGate::before_call(const Call& call) {
 }
 
 std::optional<Location> TestGate::file_at(const Call& call, const std::string& path) {
-  if (path == kReportFile) {
-    return Location{.mode = S_IFREG | 0666, .on_write = [this](std::string_view bytes) {
-                      if (report_.size() + bytes.size() > kMaxTestReportBytes)
-                        throw CallError{EFBIG};
-                      report_ += bytes;
+  if (path == kReportFile || path == kResultsFile) {
+    std::string& text = path == kReportFile ? report_ : results_;
+    return Location{.mode = S_IFREG | 0666, .on_write = [&text](std::string_view bytes) {
+                      if (text.size() + bytes.size() > kMaxTestReportBytes) throw CallError{EFBIG};
+                      text += bytes;
                     }};
   }
   if (path != kChoiceFile || !has_plugin_) return std::nullopt;

@@ -1,6 +1,7 @@
-// TestGate: the two files through which a test runner learns which test to run, and reports how it
+// TestGate: the files through which a test runner learns which test to run, and reports how it
 // ended. A runner's plugin polls for kChoiceFile when it is about to run a test. Threads stall only
-// between the appearance of that file and the first write to kReportFile.
+// between the appearance of that file and the first write to kReportFile. Plugins that run several
+// tests instead append a line for each to kResultsFile, from any process.
 //
 //   TestGate gate({.has_plugin = true});
 //   guest.run(port);
@@ -23,6 +24,7 @@ class TestGate {
  public:
   static constexpr std::string_view kChoiceFile = "/proc/seedbed/test";
   static constexpr std::string_view kReportFile = "/proc/seedbed/report";
+  static constexpr std::string_view kResultsFile = "/proc/seedbed/results";
 
   struct Options {
     bool has_plugin = false;                        // otherwise the whole run counts as the test
@@ -48,6 +50,7 @@ class TestGate {
   void prepare_stalls() const;
   void open(std::string test);
   const std::string& report() const { return report_; }
+  const std::string& results() const { return results_; }
   const Activity& activity() const { return activity_; }
 
   // --- For the supervisor ---
@@ -55,7 +58,7 @@ class TestGate {
   bool is_test_running() const { return !has_plugin_ || (test_ && report_.empty()); }
   void before_call(const Call& call);
   void note_goroutine_or_timer() { activity_.has_goroutines_or_timers = true; }
-  // Nothing unless `path` is one of the two files.
+  // Nothing unless `path` is one of these files.
   std::optional<Location> file_at(const Call& call, const std::string& path);
 
  private:
@@ -65,6 +68,7 @@ class TestGate {
   uint32_t children_of_start_ = 0;
   std::optional<std::string> test_;
   std::string report_;
+  std::string results_;
   Activity activity_;
 };
 

@@ -168,7 +168,7 @@ Machine::Machine(Env& env, const Setup& setup, std::shared_ptr<SharedRun> run)
   port_.use_spin_sites(&spin_sites_of(*run_->attempt));
   const auto stalls = stall_settings_of(env.self(), *setup.scenario, run_->options.supervision);
   port_.enable_stalls(
-      draw_stall_plan(env.scheduler().choices(), stalls),
+      plan_for_tests(draw_stall_plan(env.scheduler().choices(), stalls), setup),
       time_for_stalls(env.scheduler(), setup, begin_of_stalls(stalls, *setup.scenario)));
   if (has_thread_hold(setup, env.self())) port_.enable_hold(setup.views->get<ThreadHold>());
   if (FunctionFaults* const faults = setup.views->get<ProgramFaults>()->functions;

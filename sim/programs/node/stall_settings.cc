@@ -94,6 +94,15 @@ StallPlan draw_stall_plan(Choices& choices, const maelstrom::wire::Supervision& 
   return plan;
 }
 
+// Tests disturb each other through state of their own, and the runs of each test alone have the
+// libraries' sites. A run that stalls only at calls stays as it is.
+StallPlan plan_for_tests(StallPlan plan, const Setup& setup) {
+  const auto* const options = dynamic_cast<const servers::wire::Options*>(setup.options);
+  plan.is_in_users_go_code = options != nullptr && options->exec().together() &&
+                             (plan.kinds & (StallPlan::kSync | StallPlan::kMemory)) != 0;
+  return plan;
+}
+
 bool has_thread_hold(const Setup& setup, NodeId node) {
   const auto* const options = dynamic_cast<const servers::wire::Options*>(setup.options);
   if (options == nullptr || role_of(*setup.scenario, node)->client()) return false;

@@ -17,6 +17,9 @@ std::optional<Objection> objection_to_stalls(const maelstrom::wire::Supervision&
 // The same for all nodes and branches of a run.
 guest::StallPlan draw_stall_plan(Choices& choices, const maelstrom::wire::Supervision& settings);
 
+// `plan` as it applies to the command of `exec`, which may run several tests together.
+guest::StallPlan plan_for_tests(guest::StallPlan plan, const Setup& setup);
+
 // `settings` as they apply to `node`: without stalls if its role has opted out.
 maelstrom::wire::Supervision stall_settings_of(NodeId node, const run::Scenario& data,
                                                maelstrom::wire::Supervision settings);

@@ -11,12 +11,7 @@ inline constexpr std::string_view kOutput = "program.output";    // `bytes`, to 
 inline constexpr std::string_view kExit = "program.exit";        // `value` is as from wait(2)
 inline constexpr std::string_view kThreads = "program.threads";  // `bytes` has waits and stacks
 inline constexpr std::string_view kTestReport =
-    "program.test_report";  // `bytes` is the runner's JSON
-
-// True if that options.exec.runner has a plugin, which asks for its test.
-constexpr bool has_plugin(std::string_view runner) {
-  return runner == "pytest" || runner == "maven" || runner == "node";
-}
+    "program.test_report";  // `bytes` is the runner's JSON, or a line for each of several tests
 
 // Probes of a suite's test:
 inline constexpr std::string_view kSkippedProbe = "servers.skipped_test";

@@ -23,6 +23,11 @@ seedbed_python_suites(Exec runners_test.py
   SLOW PytestSuite.test_the_arguments PytestSuite.test_a_hook PytestSuite.test_a_name
     NodeSuite.test_each
   FULL PytestSuite PytestPlugins NodeSuite MavenSuite)
+seedbed_python_suites(Exec together_test.py
+  QUICK CTestSuite.test_tests_meet
+  SLOW GoTogether PytestTogether CTestSuite NodeTogether
+  FULL GoogleTestTogether NodeTogether.test_jest NodeTogether.test_vitest RustTogether JavaTogether)
+seedbed_python_suites(Exec relapse_test.py SLOW Relapses GoRelapses PytestRelapses)
 seedbed_python_suites(Exec work_test.py
   QUICK WaitsForSockets Work.test_a_sleeping_thread
   SLOW Work

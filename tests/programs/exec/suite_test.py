@@ -154,11 +154,12 @@ class Suites(SuiteCase):
         for line, message in (
             ("--suite -- true", "--suite=KIND"),
             ("--suite -- true", "exec --seeds 100 -- true ARGUMENTS_FOR_ONE_TEST"),
-            ("--suite=jest -- true", "expected one of"),
+            ("--suite=mocha -- true", "expected one of"),
             ("--suite=gtest -- true", "selects no test"),
             ("--suite --seed 1 -- true", "for one test"),
             ("--suite --stdin - -- true", "for one test"),
             ("--suite --shard 3/2 -- true", "shards count from 1"),
+            ("--seeds 1 --shuffle -- true", "give --suite"),
             ("--seeds 1 --junit r.xml -- true", "give --suite"),
         ):
             self.assertIn(message, self.exec(*line.split(), code=4).stderr)

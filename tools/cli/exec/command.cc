@@ -11,7 +11,9 @@
 #include "sim/core/check.h"
 #include "sim/core/join.h"
 #include "sim/driver/files/output_file.h"
+#include "sim/driver/files/reproducer_files.h"
 #include "sim/driver/flaky/go_test_binary.h"
+#include "sim/driver/flaky/plain_tests.h"
 #include "sim/driver/flaky/search.h"
 #include "sim/driver/load/named_programs.h"
 #include "sim/report/text.h"
@@ -38,6 +40,8 @@ void check_exec_arguments(const ExecArguments& arguments, bool hunts) {
     throw ConfigError("name a command, as in `seedbed exec --seeds 100 -- ./my_test`");
   if (arguments.suite.empty() && (arguments.hunt.shard || arguments.hunt.reports.junit))
     throw ConfigError("--shard and --junit are for a suite: give --suite");
+  if (arguments.suite.empty() && arguments.shuffle)
+    throw ConfigError("--shuffle is for a suite: give --suite");
   if (!arguments.suite.empty() && (arguments.seed || arguments.replay))
     throw ConfigError("--seed and --replay are for one test, and do not go with --suite");
   if ((hunts && (arguments.seed || arguments.replay)) || (arguments.seed && arguments.replay))
@@ -80,12 +84,25 @@ ExecReport exec_hunt(const ExecArguments& arguments, const Context& context) {
   Hunt hunt{.options = campaign_options(arguments.hunt)};
   choose_seeds(arguments.hunt, hunt);
   FailureSearchOptions options = search_options_of(arguments, hunt.options);
-  if (arguments.record) const OutputFile is_writable(*arguments.record);
+  if (arguments.record) {
+    const std::filesystem::path folder = std::filesystem::path(*arguments.record).parent_path();
+    if (!folder.empty()) make_record_folder(folder);
+    const OutputFile is_writable(*arguments.record);
+  }
+  const PlainTests tests = tests_of_plain_command(scenario);
+  options.tests = tests.results.tests_that_ran();
+  options.prints_ids = tests.runner != nullptr && tests.runner->prints_ids;
   CodeCoverage coverage(arguments.hunt.coverage, {scenario});
   options.coverage = coverage.start();
   ExecReport report{search_for_failure(scenario, options, context.driver(arguments.quiet))};
   coverage.finish();
   report.coverage = std::move(coverage);
+  if (report.outcome == SearchOutcome::kPass && tests.runs_none()) {
+    report.outcome = SearchOutcome::kInconclusive;
+    report.headline += tests.results.tests.empty()
+                           ? ", but no test ran: the command selects none"
+                           : ", but no test ran: the test runner has skipped each";
+  }
 
   add_repeat_commands(report, arguments, context);
   for (const CommandResult& other : report.others)
@@ -105,20 +122,22 @@ ExecReport exec_replay(const ExecArguments& arguments, const Context& context) {
     return report_of_one_run(one.scenario, one.seed, &one.script, arguments);
   };
   ExecReport report = report_of(recorded);
-  std::vector<std::string> changes;
+  std::vector<std::string> changes = ready.known_changes;
   // `go test` builds its binary in a new folder each time.
   if (recorded.scenario.data.command() != recorded_command && !go_test_line(arguments.command, ""))
     changes.push_back("the recorded command was: " + recorded_command);
   if (recorded.manifest.kernel().empty()) {
     for (std::string& change :
-         changes_since_hash_lines(recorded.scenario, read_file(*arguments.replay)))
-      changes.push_back(std::move(change));
+         changes_since_hash_lines(recorded.scenario, read_file(*arguments.replay))) {
+      if (std::ranges::count(changes, change) == 0) changes.push_back(std::move(change));
+    }
   }
   Reproduction found = assess_replay(recorded, report.run->result, changes, context.driver());
   report.outcome = classify(report.run->result.verdict);
   found.restored = ready.restored;
   if (found.nearby) report = report_of(*found.nearby);
   report.notes.push_back(fmt::format("Replay: {}.", found.sentence()));
+  if (!ready.remark.empty()) report.notes.push_back(fmt::format("Note: {}.", ready.remark));
   const bool is_same = found.outcome == Reproduction::Outcome::kSameRun;
   for (const std::string& cause : found.causes())
     report.notes.push_back(fmt::format("{}: {}.", is_same ? "Note" : "Cause", cause));

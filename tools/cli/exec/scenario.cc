@@ -147,7 +147,9 @@ Scenario exec_scenario(const ExecArguments& arguments, const Context& context) {
 
 PreparedReplay exec_reproducer(const ExecArguments& arguments, const Context& context) {
   const std::string& path = *arguments.replay;
-  PreparedReplay ready = prepare_replay(read_stored(path, context.protocols), {}, context.driver());
+  PreparedReplay ready =
+      prepare_replay(read_stored(path, context.protocols),
+                     RepeatRecordedRun{.rebuilds = arguments.command.empty()}, context.driver());
   Reproducer& reproducer = ready.reproducer;
   const servers::wire::Options* options = programs::options_of_servers(reproducer.scenario);
   if (options == nullptr || !options->has_exec())

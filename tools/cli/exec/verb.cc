@@ -57,9 +57,12 @@ void add_exec_modes(CLI::App& verb, ExecArguments& arguments) {
       "Repeat the run of a reproducer or bundle; COMMAND may be left out");
   start_group(verb, "Test suites");
   verb.add_flag("--suite", arguments.suite,
-                "Search in each test that COMMAND runs, and rank the flaky ones. --time is for all "
+                "Search in each test that COMMAND runs, alone and together with the others, and "
+                "rank those that fail. --time is for all "
                 "tests together, and --seeds for each [20]. If the test runner is not recognised, "
-                "write --suite=go, cargo, rust, pytest, gtest, maven or node");
+                "name it, as in --suite=pytest");
+  verb.add_flag("--shuffle", arguments.shuffle,
+                "Also run the suite's tests together in other orders than COMMAND does");
   add("--shard", arguments.hunt.shard, "K/N", "Run only part K of N of the suite's tests");
   add("--junit", arguments.hunt.reports.junit, "FILE",
       "Write the suite's results to FILE as JUnit XML");

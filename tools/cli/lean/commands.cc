@@ -3,6 +3,7 @@
 
 #include "sim/driver/examples/trials.h"
 #include "sim/driver/files/bundles.h"
+#include "sim/driver/flaky/kept_failure.h"
 #include "sim/driver/flaky/suite/rebuild.h"
 #include "sim/driver/load/completion.h"
 #include "sim/driver/load/example_requests.h"
@@ -75,7 +76,12 @@ void use_bundle(const std::string&, const std::vector<std::string>&, Scenario&) 
   throw PartsNotLinked();
 }
 std::vector<std::string> gaps_of_bundle(const Scenario&) { return {}; }
-Rebuilt rebuild_test(Reproducer&, const std::filesystem::path&) { throw PartsNotLinked(); }
+Rebuilt rebuild_test(Reproducer&) { throw PartsNotLinked(); }
+bool has_lost_binary(const Reproducer&) { throw PartsNotLinked(); }
+RegressionResult check_command_regression(const Reproducer&, const Scenario&, uint32_t,
+                                          const DriverContext&) {
+  throw PartsNotLinked();
+}
 
 int learn::carry_out(const std::string&, const LearnArguments&, const Context&) {
   throw PartsNotLinked();

@@ -1,5 +1,4 @@
-// seedbed regress: every kept reproducer, with its mutant and without.
-#include "sim/explore/reproducer/regress.h"
+#include "tools/cli/run/regress.h"
 
 #include <fmt/format.h>
 
@@ -13,6 +12,7 @@
 #include "sim/core/join.h"
 #include "sim/driver/cycle.h"
 #include "sim/driver/replay/present_scenario.h"
+#include "sim/explore/reproducer/regress.h"
 #include "sim/report/text.h"
 #include "sim/run/roles/program_roles.h"
 #include "tools/cli/ci/junit_format.h"
@@ -35,19 +35,12 @@ namespace fs = std::filesystem;
 
 constexpr uint64_t kMaxNearby = 100'000;
 
-struct RegressArguments {
-  std::optional<std::string> directory;
-  std::optional<std::string> nearby;
-  std::optional<std::string> record;
-  ReportArguments reports;
-  bool json = false;
-};
-
 // One kept reproducer, and what came of it.
 struct RegressRow : KeptResult {
   fs::path file;
   std::string name;  // its path below the directory
   std::string check;
+  uint32_t nearby = 0;     // as the user has asked
   std::string recorded{};  // the file that --record has written
   std::chrono::milliseconds time{};
 };
@@ -100,9 +93,9 @@ std::string command_for(const RegressRow& row, const Context& context) {
   if (result.nearby_runs == 0 && !result.scenario_changed && !row.is_unusable &&
       !row.has_other_programs)
     return fmt::format("{} replay {}", program, file);
-  const bool is_far = result.nearby_runs > RegressionOptions().nearby;
+  const bool is_far = row.nearby > RegressionOptions().nearby;
   return fmt::format("{} regress {}{}{}", program, file,
-                     is_far ? fmt::format(" --nearby {}", result.nearby_runs) : "",
+                     is_far ? fmt::format(" --nearby {}", row.nearby) : "",
                      result.failing ? " --record .seedbed/findings" : "");
 }
 
@@ -216,18 +209,12 @@ void record_failing_run(const fs::path& folder, RegressRow& row) {
 }
 
 RegressRow check_file(Cycle& cycle, const fs::path& file, const fs::path& directory,
-                      uint32_t nearby, const std::optional<std::string>& record) {
+                      uint32_t nearby) {
   const auto began = std::chrono::steady_clock::now();
   const StoredReproducer stored = read_stored(file, cycle.context().protocols);
-  // A recorded failure of a suite's test needs the binary that was built for it.
-  const fs::path binaries = record ? fs::path(*record) / ("binary-" + file.stem().string()) : "";
-  std::error_code ignored;
-  const bool is_new_folder = record && !fs::exists(binaries, ignored);
-  const KeptOptions options{.code = {.build_folder = binaries}, .nearby = nearby};
-  RegressRow row{cycle.replay(stored, options), file,
+  RegressRow row{cycle.replay(stored, {.nearby = nearby}), file,
                  file == directory ? file.filename() : file.lexically_relative(directory),
-                 stored.reproducer.check};
-  if (is_new_folder && !row.result.failing) fs::remove_all(binaries, ignored);
+                 stored.reproducer.check, nearby};
   row.time =
       std::chrono::round<std::chrono::milliseconds>(std::chrono::steady_clock::now() - began);
   return row;
@@ -325,6 +312,8 @@ RegressFiles files_to_regress(const RegressArguments& arguments, const Context& 
   return {".", files};
 }
 
+}  // namespace
+
 int regress(const RegressArguments& arguments, const Context& context) {
   const auto nearby = static_cast<uint32_t>(
       arguments.nearby ? parse_count("--nearby", *arguments.nearby, 1, kMaxNearby)
@@ -347,8 +336,7 @@ int regress(const RegressArguments& arguments, const Context& context) {
   Cycle cycle(context.driver());
   for (const fs::path& file : files) {
     if (interrupted()) break;
-    RegressRow& row =
-        rows.emplace_back(check_file(cycle, file, directory, nearby, arguments.record));
+    RegressRow& row = rows.emplace_back(check_file(cycle, file, directory, nearby));
     if (arguments.record && row.result.failing) record_failing_run(*arguments.record, row);
     failed += row.result.ok ? 0 : 1;
     rows_json.push_back(row_json(row));
@@ -368,8 +356,6 @@ int regress(const RegressArguments& arguments, const Context& context) {
   write_regress_reports(rows, arguments.reports, context);
   return exit_code_of_rows(rows);
 }
-
-}  // namespace
 
 void add_regress(CLI::App& app, const Context& context, Command* chosen) {
   auto arguments = std::make_shared<RegressArguments>();

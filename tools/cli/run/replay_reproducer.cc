@@ -177,6 +177,7 @@ int replay_reproducer(const ReplayArguments& arguments, const std::string& conte
                      RepeatRecordedRun{arguments.overlays}, context.driver());
   const Reproducer& recorded = ready.reproducer;
   require_servers(recorded.scenario, arguments.trace);
+  if (!ready.remark.empty()) context.driver().note(ready.remark);
   const std::string file = shell_word(arguments.typed);
   std::string overlays;
   for (const std::string& path : arguments.overlays)

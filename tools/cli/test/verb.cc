@@ -24,6 +24,7 @@
 #include "tools/cli/hunt/arguments.h"
 #include "tools/cli/hunt/examples.h"
 #include "tools/cli/hunt/plan.h"
+#include "tools/cli/run/regress.h"
 #include "tools/cli/test/output.h"
 
 namespace seedbed {
@@ -126,7 +127,22 @@ Hunt hunt_of_test(const TestArguments& arguments, const Context& context) {
   return hunt;
 }
 
+// A reproducer of `exec` has its own command, and needs no scenario.
+std::optional<std::string> reproducers_instead_of_scenario(const TestArguments& arguments) {
+  if (arguments.scenario.ends_with(kReproducerSuffix)) return arguments.scenario;
+  if (!arguments.scenario.empty()) return std::nullopt;
+  const std::string folder = arguments.reproducers.value_or(std::string(kUsersReproducers));
+  if (std::filesystem::is_directory(folder)) return folder;
+  throw ConfigError(
+      fmt::format("SCENARIO is required, unless {} has reproducers of `exec`", folder));
+}
+
 int test_scenario(const TestArguments& arguments, const Context& context) {
+  if (const auto kept = reproducers_instead_of_scenario(arguments)) {
+    return regress(
+        {.directory = kept, .reports = arguments.hunt.reports, .json = arguments.hunt.json},
+        context);
+  }
   for (const std::string& fault : arguments.optional_faults) {
     if (find_fault(fault) != nullptr) continue;
     throw ConfigError(
@@ -141,6 +157,11 @@ int test_scenario(const TestArguments& arguments, const Context& context) {
                 .gaps = parse_gap_policy(arguments.gaps),
                 .optional_faults = arguments.optional_faults,
                 .max_inconclusive_percent = parse_max_inconclusive(arguments.max_inconclusive)};
+  for (auto above = plan.folder.parent_path(); !arguments.reproducers && above.has_filename();
+       above = above.parent_path()) {
+    if (plan.folder_of_exec.empty() && above.filename() == kUsersReproducers)
+      plan.folder_of_exec = above;
+  }
   if (!arguments.no_shrink)
     plan.shrink_time = shrink_time_of(arguments.hunt.shrink_time, std::chrono::seconds(30));
   const Selection& selection = hunt.selections.front();
@@ -168,8 +189,8 @@ void add_test_options(CLI::App& verb, TestArguments& arguments) {
   };
   HuntArguments& hunt = arguments.hunt;
   verb.add_option("SCENARIO", arguments.scenario,
-                  "A scenario file, a Compose file, or a name from `seedbed list scenarios`")
-      ->required();
+                  "A scenario file, a Compose file, or a name from `seedbed list scenarios`. "
+                  "Without one, only the reproducers are tested, such as those of `exec`");
   start_group(verb, "Search");
   add("--seeds", hunt.seeds, "N|A..B", "Run the seeds 1 to N, or A to B [100]");
   add("--seed", arguments.seed, "N", "Run only this seed, and replay no reproducers");

@@ -9,16 +9,19 @@
 #include "sim/core/join.h"
 #include "sim/driver/cycle.h"
 #include "sim/driver/flaky/search.h"
-#include "sim/driver/flaky/suite/native_commands.h"
 #include "sim/driver/flaky/suite/rebuild.h"
+#include "sim/driver/flaky/test_scenario.h"
 #include "sim/driver/flaky/worker_json.h"
 #include "sim/driver/outcome.h"
 #include "sim/explore/twice.h"
 #include "sim/run/branch/seed_runner.h"
 #include "sim/run/roles/exec_names.h"
+#include "sim/runners/command_words.h"
 
 namespace seedbed {
 namespace {
+
+constexpr size_t kStallsOfReport = 3;
 
 bool has_reached(const RunResult& result, std::string_view probe) {
   return std::ranges::any_of(result.probes,
@@ -36,21 +39,27 @@ SeedReport::Kind kind_of_run(const RunResult& result) {
              : SeedReport::Kind::kGap;
 }
 
+}  // namespace
+
 SeedReport report_of_run(const RunResult& result) {
   return {kind_of_run(result), result.reason,
           failure_name_of(result.reason_check, result.diagnosis),
-          has_reached(result, exec_names::kSequentialProbe)};
+          has_reached(result, exec_names::kSequentialProbe),
+          result.diagnosis.cause == Cause::kTimeLimit};
 }
 
-}  // namespace
+std::string to_message(const SeedReport& report) {
+  return to_message(WorkerJson{report.kind, report.message, report.identity, report.is_sequential,
+                               report.is_limit});
+}
 
 SeedReport parse_seed_report(const std::string& text) {
   const WorkerJson fields = WorkerJson::parse(text);
   return {fields.at(0).get<SeedReport::Kind>(), fields.at(1), fields.at(2),
-          fields.at(3).get<bool>()};
+          fields.at(3).get<bool>(), fields.at(4).get<bool>()};
 }
 
-SuiteJob::SuiteJob(const SuiteTest& test, int max_stall_ms, const SuitePlan& plan,
+SuiteJob::SuiteJob(const runners::SuiteTest& test, int max_stall_ms, const SuitePlan& plan,
                    const MessageSocket& parent)
     : max_stall_ms_(max_stall_ms), plan_(plan), search_(plan.search), parent_(parent) {
   // A replay asks the suite's command for the private values that it has added.
@@ -58,7 +67,7 @@ SuiteJob::SuiteJob(const SuiteTest& test, int max_stall_ms, const SuitePlan& pla
     return concealed(word) != word && std::ranges::count(plan.command, word) == 0;
   };
   if (test.is_built || std::ranges::any_of(test.command, is_private))
-    search_.build = describe_build(test, plan.runner, plan.command);
+    search_.build = describe_build(test, plan);
   std::filesystem::current_path(test.directory);
   scenario_ = scenario_of(test, plan.scenario, max_stall_ms);
   search_.hunt.workers = 1;
@@ -67,9 +76,7 @@ SuiteJob::SuiteJob(const SuiteTest& test, int max_stall_ms, const SuitePlan& pla
   search_.seeks_others = false;
 }
 
-void SuiteJob::send(const SeedReport& report) const {
-  parent_.send(to_message({report.kind, report.message, report.identity, report.is_sequential}));
-}
+void SuiteJob::send(const SeedReport& report) const { parent_.send(to_message(report)); }
 
 bool SuiteJob::is_compared(uint64_t seed) const {
   return is_run_twice(seed, search_.hunt.twice_permille);
@@ -92,13 +99,13 @@ void SuiteJob::run_seeds(const SeedSlice& seeds) const {
                            : report_of_run(sharing.run(scenario_, seed)));
 }
 
-void SuiteJob::run_tests(const std::vector<const SuiteTest*>& tests, uint64_t seed) const {
+void SuiteJob::run_tests(const std::vector<const runners::SuiteTest*>& tests, uint64_t seed) const {
   Runner runner;
   std::optional<TestStart> start;
   if (!is_compared(seed)) start.emplace(scenario_, seed);
   send({SeedReport::Kind::kStart, start ? start->obstacle() : ""});
   if (start && !start->obstacle().empty()) start.reset();
-  for (const SuiteTest* test : tests) {
+  for (const runners::SuiteTest* test : tests) {
     if (start && !start->obstacle().empty())
       start.emplace(scenario_, seed);  // a test has spoilt it
     const std::optional<RunResult> resumed = start ? start->run(test->id) : std::nullopt;
@@ -116,8 +123,9 @@ bool SuiteJob::passes_without_stalls(uint64_t seed) const {
   return Runner().run(calm, seed).verdict == Verdict::kPass;
 }
 
-void SuiteJob::explain(uint64_t seed, bool has_passed, const std::string& reproducer,
-                       const DriverContext& context) {
+void SuiteJob::explain(uint64_t seed, bool has_passed, uint64_t seeds_per_failure,
+                       const std::string& reproducer, const DriverContext& context) {
+  search_.seeds_per_failure = seeds_per_failure;
   search_.hunt.first_seed = seed;
   search_.hunt.seeds = 1;
   search_.record = reproducer;
@@ -130,19 +138,20 @@ void SuiteJob::explain(uint64_t seed, bool has_passed, const std::string& reprod
   // Only a shrunk run shows by its stalls that the failure needs them.
   const bool can_pass = has_passed || report.kind == FailureKind::kRace ||
                         (!run.stalls.empty() && (report.is_shrunk || passes_without_stalls(seed)));
-  parent_.send(
-      to_message({{"outcome", static_cast<int>(report.outcome)},
-                  {"kind", static_cast<int>(report.kind.value_or(FailureKind::kUndecided))},
-                  {"can_pass", can_pass},
-                  {"evidence", report.evidence},
-                  {"shortest_stall_us", report.shortest_stall_us},
-                  {"stalls", can_pass ? run.stalls : none.stalls},
-                  {"notes", report.notes},
-                  {"refused_calls", join_with(run.refused_calls(), ", ")},
-                  {"reached_time_limit", run.result.diagnosis.cause == Cause::kTimeLimit},
-                  {"output", last_lines_of(run.printed())},
-                  {"reproducer", report.reproducer},
-                  {"record_failure", report.record_failure}}));
+  parent_.send(to_message(
+      WorkerJson{{"outcome", static_cast<int>(report.outcome)},
+                 {"kind", static_cast<int>(report.kind.value_or(FailureKind::kUndecided))},
+                 {"can_pass", can_pass},
+                 {"evidence", report.evidence},
+                 {"shortest_stall_us", report.shortest_stall_us},
+                 {"stalls", can_pass ? run.stalls : none.stalls},
+                 {"foremost_stalls", can_pass ? run.foremost_stalls(kStallsOfReport) : none.stalls},
+                 {"notes", report.notes},
+                 {"refused_calls", join_with(run.refused_calls(), ", ")},
+                 {"reached_time_limit", run.result.diagnosis.cause == Cause::kTimeLimit},
+                 {"output", runners::last_lines_of(run.printed())},
+                 {"reproducer", report.reproducer},
+                 {"record_failure", report.record_failure}}));
 }
 
 void apply_explanation(const std::string& text, TestRecord& record, TestFailure& failure) {
@@ -153,6 +162,7 @@ void apply_explanation(const std::string& text, TestRecord& record, TestFailure&
   failure.evidence = text_of("evidence");
   failure.shortest_stall_us = json.at("shortest_stall_us").get<uint64_t>();
   failure.stalls = json.at("stalls").get<std::vector<std::string>>();
+  failure.foremost_stalls = json.at("foremost_stalls").get<std::vector<std::string>>();
   failure.notes = json.at("notes").get<std::vector<std::string>>();
   failure.output = text_of("output");
   failure.reproducer = text_of("reproducer");

@@ -20,26 +20,29 @@ struct SeedReport {
   std::string message = {};  // of a start: why it has no snapshot
   std::string identity = {};
   bool is_sequential = false;  // the test has used neither threads nor timers nor sockets
+  bool is_limit = false;       // the run has reached the limit of virtual time
 };
 
+SeedReport report_of_run(const RunResult& result);
+std::string to_message(const SeedReport& report);
 SeedReport parse_seed_report(const std::string& text);
 
 // Lives in a worker process, whose directory it changes. Each function blocks.
 class SuiteJob {
  public:
   // `max_stall_ms` is 0 for the user's own limit.
-  SuiteJob(const SuiteTest& test, int max_stall_ms, const SuitePlan& plan,
+  SuiteJob(const runners::SuiteTest& test, int max_stall_ms, const SuitePlan& plan,
            const MessageSocket& parent);
 
   // Sends a SeedReport for each seed, in order.
   void run_seeds(const SeedSlice& seeds) const;
   // For `tests` with the same command as the job's own. Sends a SeedReport for their shared start,
   // and then one for each, in order.
-  void run_tests(const std::vector<const SuiteTest*>& tests, uint64_t seed) const;
+  void run_tests(const std::vector<const runners::SuiteTest*>& tests, uint64_t seed) const;
   // Shrinks the run of that failing seed into the file `reproducer`, and sends one message.
   // `has_passed` says whether any seed of the test has.
-  void explain(uint64_t seed, bool has_passed, const std::string& reproducer,
-               const DriverContext& context);
+  void explain(uint64_t seed, bool has_passed, uint64_t seeds_per_failure,
+               const std::string& reproducer, const DriverContext& context);
 
  private:
   void send(const SeedReport& report) const;

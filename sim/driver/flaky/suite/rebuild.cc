@@ -9,16 +9,20 @@
 #include "sim/child/secrets/secrets.h"
 #include "sim/core/check.h"
 #include "sim/core/join.h"
-#include "sim/driver/files/reproducer_files.h"
 #include "sim/driver/files/shell_words.h"
 #include "sim/driver/files/write_back.h"
 #include "sim/driver/flaky/go_test_binary.h"
-#include "sim/driver/flaky/suite/native_commands.h"
+#include "sim/driver/flaky/runner_host.h"
+#include "sim/driver/flaky/test_scenario.h"
 #include "sim/explore/reproducer.pb.h"
 #include "sim/explore/reproducer/replay/manifest.h"
 
 namespace seedbed {
 namespace {
+
+using runners::CommandWords;
+using runners::joined_words;
+using runners::SuiteTest;
 
 // Release 0.5.0 kept no command. Only its suites of Go passed this flag with a value.
 std::shared_ptr<const explore::TestBuild> build_of_older_reproducer(const run::Scenario& data) {
@@ -66,6 +70,23 @@ class WorkingDirectory {
   std::filesystem::path before_ = std::filesystem::current_path();
 };
 
+const SuiteTest& built_test(const runners::TestName& wanted, const std::vector<SuiteTest>& tests,
+                            const explore::TestBuild& build) {
+  for (const SuiteTest& test : tests) {
+    if (!wanted.group.empty() && test.group != wanted.group) continue;
+    if (!test.listing_error.empty())
+      throw ConfigError(fmt::format("the listing of {} {}", test.group, test.listing_error));
+    if (test.name != wanted.name) continue;
+    if (test.is_skipped) throw ConfigError(fmt::format("the test {} is now skipped", test.name));
+    return test;
+  }
+  throw ConfigError(
+      fmt::format("`{}` no longer has the test {}; if it has another name now, change "
+                  "origin.build.{} in the reproducer",
+                  join_with(build.word(), " "), wanted.name,
+                  wanted.name == build.test() ? "test" : "together"));
+}
+
 SuiteTest build_again(const explore::TestBuild& build, const Scenario& scenario,
                       const std::filesystem::path& folder) {
   if (build.word().empty()) throw ConfigError("origin.build has no command");
@@ -73,21 +94,19 @@ SuiteTest build_again(const explore::TestBuild& build, const Scenario& scenario,
                                 build.directory());
   CommandWords command;
   for (const std::string& word : build.word()) command.push_back(revealed(word));
-  SuiteRequest request = suite_request_of(command);
-  request.folder = folder;
-  request.scenario = scenario;
-  for (SuiteTest& test : test_runner_for(request, build.runner()).list(request)) {
-    if (!build.group().empty() && test.group != build.group()) continue;
-    if (!test.listing_error.empty())
-      throw ConfigError(fmt::format("the listing of {} {}", test.group, test.listing_error));
-    if (test.name != build.test()) continue;
-    if (test.is_skipped) throw ConfigError(fmt::format("the test {} is now skipped", test.name));
-    return std::move(test);
+  RunnerHost host({.scenario = scenario, .folder = folder});
+  const runners::SuiteRequest request = host.request_for(command, std::filesystem::current_path());
+  const std::vector<SuiteTest> tests = test_runner_for(request, build.runner()).list(request);
+  const SuiteTest& test = built_test({build.group(), build.test()}, tests, build);
+  if (!build.has_together()) return test;
+  std::vector<SuiteTest> others;
+  for (const auto& other : build.together().other()) {
+    others.push_back(built_test({other.group(), other.name()}, tests, build));
+    if (others.back().batch != test.batch)
+      throw ConfigError(fmt::format("{} no longer runs together with {}", other.name(), test.name));
   }
-  throw ConfigError(
-      fmt::format("`{}` no longer has the test {}; if it has another name now, change "
-                  "origin.build.test in the reproducer",
-                  join_with(build.word(), " "), build.test()));
+  if (test.batch == nullptr) throw ConfigError(test.name + " no longer runs together with others");
+  return together_with(test, others, {build.together().order_seed(), build.together().shuffles()});
 }
 
 // Removes the old binary, which says nothing about the present code. Returns its digest.
@@ -107,26 +126,47 @@ std::string take_binary_from(trace::Manifest& manifest, const std::filesystem::p
 }  // namespace
 
 std::shared_ptr<const explore::TestBuild> describe_build(const SuiteTest& test,
-                                                         const TestRunner& runner,
-                                                         const CommandWords& command) {
+                                                         const SuitePlan& plan) {
   const auto build = std::make_shared<explore::TestBuild>();
-  build->set_runner(std::string(runner.name));
-  build->mutable_word()->Assign(command.begin(), command.end());
+  build->set_runner(plan.runner);
+  build->mutable_word()->Assign(plan.command.begin(), plan.command.end());
   build->set_directory(std::filesystem::current_path().lexically_relative(test.directory).string());
   build->set_group(test.group);
   build->set_test(test.name);
+  const auto names_folder = [&](const std::string& word) {
+    return word.find(plan.folder_of_binaries.native()) != std::string::npos;
+  };
+  if (std::ranges::any_of(test.command, names_folder)) build->set_folder(plan.folder_of_binaries);
+  if (!test.is_together) return build;
+  explore::TestBuild::Together& together = *build->mutable_together();
+  together.set_order_seed(test.order.seed);
+  together.set_shuffles(test.order.shuffles);
+  for (const runners::TestName& other : test.others) {
+    explore::TestBuild::Together::Test& stored = *together.add_other();
+    stored.set_group(other.group);
+    stored.set_name(other.name);
+  }
   return build;
 }
 
-Rebuilt rebuild_test(Reproducer& reproducer, const std::filesystem::path& folder) {
+bool has_lost_binary(const Reproducer& reproducer) {
+  const explore::TestBuild* const build = reproducer.origin.build.get();
+  std::error_code ignored;
+  return build != nullptr && !build->folder().empty() &&
+         !std::filesystem::exists(build->folder(), ignored);
+}
+
+Rebuilt rebuild_test(Reproducer& reproducer) {
   run::Scenario& data = reproducer.scenario.data;
   std::shared_ptr<const explore::TestBuild>& build = reproducer.origin.build;
   if (build == nullptr) build = build_of_older_reproducer(data);
   if (build == nullptr)
     return has_variables_of_cargo(data) ? Rebuilt::kUnknownCommand : Rebuilt::kNothing;
-  if (!folder.empty()) make_record_folder(folder);
-  const SuiteTest test = build_again(*build, reproducer.scenario,
-                                     folder.empty() ? make_scratch_folder() : absolute(folder));
+  const std::filesystem::path folder = make_scratch_folder();
+  const SuiteTest test = build_again(*build, reproducer.scenario, folder);
+  const auto now = std::make_shared<explore::TestBuild>(*build);
+  now->set_folder(folder);
+  build = now;
   data.set_command(without_placeholders(line_of_words(test.command)));
   set_fields(reproducer.scenario, settings_of(test));
   // Only `env` and its assignments precede the absolute path of the binary.

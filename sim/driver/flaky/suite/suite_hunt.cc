@@ -17,6 +17,7 @@
 #include "sim/child/usage_clock.h"
 #include "sim/core/hash.h"
 #include "sim/driver/files/reproducer_files.h"
+#include "sim/driver/flaky/suite/batch_hunt.h"
 #include "sim/driver/flaky/suite/jobs.h"
 #include "sim/driver/flaky/suite/waiting_seeds.h"
 #include "sim/explore/worker_process.h"
@@ -25,6 +26,7 @@
 namespace seedbed {
 namespace {
 
+using runners::SuiteTest;
 using SuiteClock = std::chrono::steady_clock;
 
 // Consecutive seeds share the start of their program, so a job gets whole batches of this size.
@@ -43,6 +45,8 @@ constexpr size_t kEnoughFailures = 10;
 constexpr int kWeightOfSequentialTest = 8;
 // Fewer tests do not repay another start of their first seed.
 constexpr size_t kMinTestsOfFirstJob = 32;
+// The runs of whole batches get one of so many parts of --time.
+constexpr int kPartsOfTime = 5;
 
 std::string real_time_text(Duration time) {
   return fmt::format("{:.1f} s", std::chrono::duration<double>(time).count());
@@ -56,7 +60,10 @@ std::string reproducer_name_of(const SuiteTest& test, const TestFailure& failure
       name, [](unsigned char c) { return std::isalnum(c) == 0; }, '_');
   uint64_t hash =
       hash_bytes(test.directory.native() + test.id + failure.identity, failure.max_stall_ms);
-  for (const std::string& word : test.command) hash = mix(hash, hash_bytes(word));
+  // The command of a built test names a temporary folder.
+  if (test.is_built) hash = mix(hash, hash_bytes(test.group + test.name));
+  for (const std::string& word : test.is_built ? runners::CommandWords() : test.command)
+    hash = mix(hash, hash_bytes(word));
   return fmt::format("{}-{:06x}{}", name, hash & 0xffffff, kReproducerSuffix);
 }
 
@@ -67,7 +74,7 @@ void keep_lowest(std::optional<SeedFinding>& kept, const SeedFinding& found) {
 void add_failure(TestRecord& record, const SeedReport& report, uint64_t seed, int max_stall_ms) {
   // A race may end in the same assertion as a timeout, so shorter stalls get an entry of their own.
   auto same = std::ranges::find_if(record.failures, [&](const TestFailure& known) {
-    return known.identity == report.identity &&
+    return !known.call && known.identity == report.identity &&
            (known.max_stall_ms == max_stall_ms || known.kind != FailureKind::kTightTimeout);
   });
   if (same == record.failures.end())
@@ -83,7 +90,8 @@ void add_failure(TestRecord& record, const SeedReport& report, uint64_t seed, in
 void drop_repeated_timeouts(TestRecord& record) {
   std::set<std::string> known;
   std::erase_if(record.failures, [&](const TestFailure& failure) {
-    if (known.insert(failure.identity).second || failure.kind == FailureKind::kRace) return false;
+    if (failure.call || known.insert(failure.identity).second || failure.kind == FailureKind::kRace)
+      return false;
     std::error_code ignored;
     std::filesystem::remove(failure.reproducer, ignored);
     return true;
@@ -93,14 +101,24 @@ void drop_repeated_timeouts(TestRecord& record) {
 class SuiteHunt {
  public:
   SuiteHunt(const SuitePlan& plan, const DriverContext& context, std::vector<TestRecord>& records)
-      : plan_(plan), context_(context), progress_(context.make_display()) {
+      : plan_(plan),
+        context_(context),
+        progress_(context.make_display()),
+        records_(records),
+        batches_(plan, context, *progress_, records) {
     for (TestRecord& record : records) {
-      if (record.test.listing_error.empty()) entries_.push_back({record, new_round(0)});
+      if (record.is_of_shard && record.test.listing_error.empty())
+        entries_.push_back({record, new_round(0)});
     }
   }
 
-  void hunt() {
+  BatchSummary hunt() {
     const auto wants = [&](const Entry& entry) { return wants_seeds(entry); };
+    const auto& time = plan_.search.hunt.time;
+    if (time) batches_.run_seeds(*time / kPartsOfTime);
+    run_seeds();
+    if (!time && !context_.interrupted()) batches_.run_seeds(std::nullopt);
+    compare_with_batches();
     do {
       run_seeds();
       const auto paused = SuiteClock::now();
@@ -109,6 +127,7 @@ class SuiteHunt {
       for (Entry& entry : entries_) go_below_margin(entry);
     } while (!context_.interrupted() && time_left() > Duration::zero() &&
              std::ranges::any_of(entries_, wants));
+    return batches_.summary();
   }
 
  private:
@@ -164,6 +183,19 @@ class SuiteHunt {
     return {WaitingSeeds({plan_.search.hunt.first_seed, plan_.search.hunt.seeds}), max_stall_ms};
   }
 
+  // A test that needs others begins anew with them. The search has stood for its first seed.
+  void compare_with_batches() {
+    const auto paused = SuiteClock::now();
+    for (const size_t test : batches_.compare_with_tests_alone()) {
+      Entry& entry =
+          *std::ranges::find(entries_, &records_[test], [](Entry& one) { return &one.record; });
+      entry.round = new_round(0);
+      entry.round.waiting.take(plan_.search.hunt.first_seed);
+      entry.round.has_passed = true;
+    }
+    begin_ += SuiteClock::now() - paused;
+  }
+
   void run_seeds() {
     while (!context_.interrupted() && time_left() > Duration::zero() && !is_time_to_explain()) {
       while (jobs_.size() < plan_.search.hunt.workers && start_job()) {
@@ -210,7 +242,7 @@ class SuiteHunt {
   void go_below_margin(Entry& entry) const {
     drop_repeated_timeouts(entry.record);
     for (const TestFailure& failure : entry.record.failures) {
-      if (failure.kind != FailureKind::kTightTimeout) continue;
+      if (failure.kind != FailureKind::kTightTimeout || failure.needs_others()) continue;
       const int below = max_stall_below(failure.shortest_stall_us, plan_.scenario);
       if (below > 0 && (entry.round.max_stall_ms == 0 || below < entry.round.max_stall_ms))
         entry.round = new_round(below);
@@ -256,7 +288,9 @@ class SuiteHunt {
       if (is_ready(entry) && (next == nullptr || entry.had() < next->had())) next = &entry;
     }
     if (next == nullptr) return false;
-    const std::deque<Run> runs = plan_.runner.shares_start ? tests_beside(*next) : seeds_of(*next);
+    const runners::TestRunner* const runner = runners::runner_named(next->record.test.runner);
+    const std::deque<Run> runs =
+        runner != nullptr && runner->shares_start ? tests_beside(*next) : seeds_of(*next);
     const bool shares_start = runs.front().entry != runs.back().entry;
     Job& job = jobs_.emplace_back(runs, [&](const MessageSocket& parent) {
       const SuiteJob work(next->record.test, next->round.max_stall_ms, plan_, parent);
@@ -322,10 +356,14 @@ class SuiteHunt {
   }
 
   void start_explanation(Entry& entry, TestFailure& failure) {
-    const SuiteTest& test = entry.record.test;
+    const TestRecord& record = entry.record;
+    const SuiteTest& test = failure.call ? *failure.call : record.test;
+    const uint64_t seeds_per_failure =
+        failure.call ? record.runs_together / std::max<uint64_t>(record.failures_together, 1)
+                     : record.runs / failure.seeds.size();
     const auto explain = [&](const MessageSocket& parent) {
       SuiteJob(test, failure.max_stall_ms, plan_, parent)
-          .explain(failure.lowest.seed, entry.record.passes > 0,
+          .explain(failure.lowest.seed, record.passes > 0, seeds_per_failure,
                    plan_.folder / reproducer_name_of(test, failure), context_);
     };
     jobs_.emplace_back(std::deque<Run>{{&entry, failure.lowest.seed}}, explain).explained =
@@ -472,6 +510,8 @@ class SuiteHunt {
   const SuitePlan& plan_;
   const DriverContext& context_;
   std::unique_ptr<ProgressDisplay> progress_;
+  std::vector<TestRecord>& records_;
+  BatchHunt batches_;
   SuiteClock::time_point begin_ = SuiteClock::now();  // moves on while failures are explained
   bool has_explained_ = false;
   uint64_t next_seed_ = 0;           // above those of all shared starts so far
@@ -482,9 +522,9 @@ class SuiteHunt {
 
 }  // namespace
 
-void hunt_in_suite(const SuitePlan& plan, const DriverContext& context,
-                   std::vector<TestRecord>& records) {
-  SuiteHunt(plan, context, records).hunt();
+BatchSummary hunt_in_suite(const SuitePlan& plan, const DriverContext& context,
+                           std::vector<TestRecord>& records) {
+  return SuiteHunt(plan, context, records).hunt();
 }
 
 }  // namespace seedbed

@@ -13,16 +13,18 @@
 namespace seedbed {
 
 struct SuitePlan {
-  TestRunner runner;
-  CommandWords command;          // of the whole suite, in the working directory
+  std::string runner;             // that has recognised the command
+  runners::CommandWords command;  // of the whole suite, in the working directory
   FailureSearchOptions search;   // with the seeds of each test, and the time and the workers of all
   bool has_seed_limit = true;    // the user has named the seeds, so a flaky test gets them all
+  bool shuffles = false;         // the tests run together in other orders too
   std::filesystem::path folder;  // for the reproducers
-  Scenario scenario;             // of `exec`, with the user's settings
+  std::filesystem::path folder_of_binaries;
+  Scenario scenario;  // of `exec`, with the user's settings
 };
 
 // Blocks, and forks. Fills in `records`, and ends early at an interrupt.
-void hunt_in_suite(const SuitePlan& plan, const DriverContext& context,
-                   std::vector<TestRecord>& records);
+BatchSummary hunt_in_suite(const SuitePlan& plan, const DriverContext& context,
+                           std::vector<TestRecord>& records);
 
 }  // namespace seedbed

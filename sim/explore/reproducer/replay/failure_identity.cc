@@ -6,6 +6,7 @@
 #include "sim/child/secrets/secrets.h"
 #include "sim/core/join.h"
 #include "sim/run/plan/subject.h"
+#include "sim/run/roles/exec_scenario.h"
 
 namespace seedbed {
 namespace {
@@ -13,6 +14,13 @@ namespace {
 // The program has given it a name, which is that of the check.
 bool is_named_assertion(const Diagnosis& diagnosis) {
   return diagnosis.cause == Cause::kAssertion || diagnosis.cause == Cause::kUnreachable;
+}
+
+// A site begins with its file. A test keeps its name if it moves to another one.
+FailureIdentity without_file_of_test(FailureIdentity identity) {
+  const size_t end = identity.site.find_first_of(":,");
+  if (!identity.test.empty() && end != std::string::npos) identity.site.erase(0, end);
+  return identity;
 }
 
 // Only the shrinker quietens sites, and it has tried the run without the remaining lines.
@@ -65,7 +73,7 @@ bool has_recorded_identity(const Diagnosis& found, const Reproducer& reproducer)
   if (!subject_of(reproducer.scenario).is_users_code) return true;
   const FailureIdentity then = identity_of(reproducer.check, reproducer.diagnosis);
   const FailureIdentity now = identity_of(reproducer.check, found);
-  if (!then.process_end.empty()) return then == now;
+  if (!then.process_end.empty()) return without_file_of_test(then) == without_file_of_test(now);
 
   // Earlier releases stored fewer fields, so an empty one may be unknown.
   const auto fits = [](const std::string& recorded, const std::string& present) {
@@ -82,8 +90,9 @@ bool has_recorded_identity(const Diagnosis& found, const Reproducer& reproducer)
 bool fails_without_its_faults(Runner& runner, const Reproducer& reproducer, const RunResult& run) {
   const bool says_much =
       !reproducer.diagnosis.site.empty() || is_named_assertion(reproducer.diagnosis);
-  if (says_much || run.trace_hash == reproducer.trace_hash || !needed_its_faults(reproducer))
-    return false;
+  // One assertion of a test catches many mistakes, and neither its site nor the trace shows which.
+  const bool is_same = says_much || run.trace_hash == reproducer.trace_hash;
+  if ((is_same && !is_of_exec(reproducer.scenario)) || !needed_its_faults(reproducer)) return false;
   Reproducer calm = reproducer;
   calm.script.clear_fault();
   calm.script.clear_choice();

@@ -40,11 +40,12 @@ class NearbySchedules {
   const NearbySchedule& recorded() const { return recorded_; }
   // The first is a whole run.
   NearbySchedule nearby(uint32_t number) const;
+  // Only those that shift the script, and draw no faults.
+  NearbySchedule scripted_variant(uint32_t number) const;
   // The recorded faults whose nodes the present scenario does not have, a line each.
   const std::vector<std::string>& dropped_lines() const { return dropped_lines_; }
 
  private:
-  NearbySchedule scripted_variant(uint32_t number) const;
   NearbySchedule whole_variant(uint32_t number) const;
 
   NearbySchedule recorded_;

@@ -182,7 +182,11 @@ RegressionResult check_program_regression(Runner& runner, const Reproducer& repr
   result.changed = result.scenario_changed || result.stale ||
                    run.trace_hash != reproducer.trace_hash || !shows(run, reproducer);
   RegressionEvidence evidence(reproducer);
-  const uint32_t limit = result.changed ? std::max(options.nearby, 1u) : 0;
+  const uint32_t wanted = options.draws_faults ? options.nearby : options.nearby / 2;
+  const uint32_t limit = result.changed ? std::max(wanted, 1u) : 0;
+  const auto variant = [&](uint32_t number) {
+    return options.draws_faults ? schedules.nearby(number) : schedules.scripted_variant(number);
+  };
   std::vector<run::Script> moved;
   if (result.changed && !is_failure(run, schedule, reproducer))
     moved = scripts_with_moved_stalls(reproducer, schedule.script, run);
@@ -212,8 +216,7 @@ RegressionResult check_program_regression(Runner& runner, const Reproducer& repr
     if (result.nearby_runs == limit + moved.size()) break;
     const uint32_t number = result.nearby_runs++;
     result.has_moved_stalls = number < moved.size();
-    schedule =
-        result.has_moved_stalls ? schedules.recorded() : schedules.nearby(number - moved.size());
+    schedule = result.has_moved_stalls ? schedules.recorded() : variant(number - moved.size());
     if (result.has_moved_stalls) schedule.script = moved[number];
     run = run_schedule(runner, schedule);
   }

@@ -5,15 +5,16 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <set>
 #include <system_error>
 #include <tuple>
 #include <utility>
 
 #include "sim/core/check.h"
+#include "sim/core/join.h"
 #include "sim/core/strings.h"
 #include "sim/driver/cycle.h"
 #include "sim/driver/files/write_back.h"
+#include "sim/driver/flaky/runner_host.h"
 #include "sim/driver/flaky/suite/suite_hunt.h"
 #include "sim/report/text.h"
 #include "tools/cli/common/interrupt.h"
@@ -24,39 +25,39 @@
 namespace seedbed {
 namespace {
 
-// Holds the reproducers, and the binaries that they run.
+using runners::SuiteTest;
+
+// A temporary folder for the binaries that the tests run, and for the reproducers unless the user
+// has named one.
 class SuiteFolder {
  public:
-  explicit SuiteFolder(const std::optional<std::string>& chosen) : is_chosen_(chosen.has_value()) {
-    if (chosen) make_record_folder(*chosen);
-    path_ = std::filesystem::absolute(chosen ? std::filesystem::path(*chosen) : make_exec_folder());
-    for (const auto& file : std::filesystem::directory_iterator(path_)) kept_.insert(file.path());
-  }
-  // Removes the new folders of binaries that no printed command runs.
+  SuiteFolder() : path_(std::filesystem::absolute(make_exec_folder())) {}
+  // Removes the folders of binaries that no printed command needs.
   ~SuiteFolder() {
     std::error_code error;
     std::vector<std::filesystem::path> unused;
     for (std::filesystem::directory_iterator file(path_, error), end; !error && file != end;
          file.increment(error)) {
-      if (file->path().filename().native().starts_with("binary-") && !kept_.contains(file->path()))
+      if (file->path().filename().native().starts_with("binary-") &&
+          commands_.find(file->path().native()) == std::string::npos)
         unused.push_back(file->path());
     }
     for (const std::filesystem::path& folder : unused) std::filesystem::remove_all(folder, error);
-    if (!is_chosen_) std::filesystem::remove(path_, error);  // if it is empty
+    std::filesystem::remove(path_, error);  // if it is empty
   }
   SuiteFolder(const SuiteFolder&) = delete;
   SuiteFolder& operator=(const SuiteFolder&) = delete;
 
   const std::filesystem::path& path() const { return path_; }
-  void keep_files_of(const SuiteTest& test) {
-    for (const std::string& word : test.command)
-      kept_.insert(std::filesystem::path(word).parent_path());
+  void keep_files_of(const TestRecord& record) {
+    commands_ += join_with(record.test.command, " ");
+    for (const TestFailure& failure : record.failures)
+      commands_ += failure.call ? join_with(failure.call->command, " ") : "";
   }
 
  private:
-  bool is_chosen_;
   std::filesystem::path path_;
-  std::set<std::filesystem::path> kept_;
+  std::string commands_;
 };
 
 void check_suite_arguments(const ExecArguments& arguments) {
@@ -80,7 +81,8 @@ Hunt seeds_and_shard_of(const HuntArguments& arguments) {
 }
 
 // An error is one line, so the output that the build or the runner adds to it comes first.
-std::vector<SuiteTest> list_tests(const TestRunner& runner, const SuiteRequest& request) {
+std::vector<SuiteTest> list_tests(const runners::TestRunner& runner,
+                                  const runners::SuiteRequest& request) {
   try {
     return runner.list(request);
   } catch (const ConfigError& error) {
@@ -97,8 +99,9 @@ std::vector<TestRecord> records_of_shard(std::vector<SuiteTest> tests, const Hun
            std::tie(b.group, b.name, b.directory, b.command);
   });
   std::vector<TestRecord> records;
-  for (size_t i = shard.number - 1; i < tests.size(); i += shard.of)
-    records.push_back({.test = std::move(tests[i])});
+  for (size_t i = 0; i < tests.size(); ++i)
+    records.push_back(
+        {.test = std::move(tests[i]), .is_of_shard = i % shard.of == shard.number - 1});
   return records;
 }
 
@@ -109,31 +112,36 @@ int run_suite(const ExecArguments& arguments, const Context& context) {
   check_suite_arguments(arguments);
   const Hunt hunt = seeds_and_shard_of(arguments.hunt);
   const FailureSearchOptions search = search_options_of(arguments, hunt.options);
-  SuiteRequest request = suite_request_of(arguments.command);
-  request.scenario = exec_scenario(arguments, context);
+  const Scenario scenario = exec_scenario(arguments, context);
   const DriverContext driver = context.driver(arguments.quiet);
-  request.warn = driver.warn;
-  const TestRunner runner =
+  SuiteFolder folder;
+  RunnerHost host({.scenario = scenario, .folder = folder.path(), .warn = driver.warn});
+  const runners::SuiteRequest request =
+      host.request_for(arguments.command, std::filesystem::current_path());
+  const runners::TestRunner& runner =
       test_runner_for(request, arguments.suite == "true" ? "" : arguments.suite);
-  SuiteFolder folder(arguments.record);
-  request.folder = folder.path();
+  if (arguments.record) make_record_folder(*arguments.record);
   driver.announce("building and listing the tests");
   std::vector<SuiteTest> tests = list_tests(runner, request);
   if (tests.empty()) throw ConfigError("--suite: the command selects no test");
   std::vector<TestRecord> records =
       records_of_shard(std::move(tests), hunt.shard.value_or(HuntShard()));
   const InterruptGuard guard;
-  hunt_in_suite({.runner = runner,
-                 .command = arguments.command,
-                 .search = search,
-                 .has_seed_limit = arguments.hunt.seeds.has_value(),
-                 .folder = folder.path(),
-                 .scenario = request.scenario},
-                driver, records);
+  BatchSummary together =
+      hunt_in_suite({.runner = std::string(runner.name),
+                     .command = arguments.command,
+                     .search = search,
+                     .has_seed_limit = arguments.hunt.seeds.has_value(),
+                     .shuffles = arguments.shuffle,
+                     .folder = std::filesystem::absolute(arguments.record.value_or(folder.path())),
+                     .folder_of_binaries = folder.path(),
+                     .scenario = scenario},
+                    driver, records);
+  std::erase_if(records, [](const TestRecord& record) { return !record.is_of_shard; });
   for (const TestRecord& record : records) {
-    if (record.finding()) folder.keep_files_of(record.test);
+    if (record.finding()) folder.keep_files_of(record);
   }
-  const SuiteReport report(std::move(records), arguments, context);
+  const SuiteReport report(std::move(records), std::move(together), arguments, context);
   fmt::print("{}", arguments.json ? report.json() : report.text());
   write_report_files(arguments.hunt.reports, report.junit(), {}, context.program);
   return report.exit_code();

@@ -10,6 +10,7 @@
 
 #include "sim/core/join.h"
 #include "sim/core/strings.h"
+#include "sim/driver/flaky/test_scenario.h"
 #include "sim/report/text.h"
 #include "sim/run/text/text_blocks.h"
 #include "tools/cli/ci/junit_format.h"
@@ -22,6 +23,8 @@
 namespace seedbed {
 namespace {
 
+constexpr size_t kMaxNamesShown = 20;
+
 struct StatusWords {
   const char* name;     // in JSON
   const char* counted;  // after a number
@@ -29,8 +32,9 @@ struct StatusWords {
   const char* junit_tag;
 };
 // In the order of TestStatus.
-constexpr std::array<StatusWords, 7> kStatusWords{{
+constexpr std::array<StatusWords, 8> kStatusWords{{
     {"flaky", "flaky", "Flaky tests:", "failure"},
+    {"disturbed", "disturbed by others", "Tests that other tests disturb:", "failure"},
     {"always_fails", "failed in every seed",
      "Failed in every seed (check that they pass without Seedbed):", "failure"},
     {"nondeterministic", "did not repeat", "A seed did not repeat:", "error"},
@@ -68,8 +72,51 @@ std::string kind_in_words(const TestFailure& failure) {
   return "undecided";
 }
 
+// The names of `others`, with their groups if those are not the `test`'s.
+std::string names_of_tests(const std::vector<runners::TestName>& others,
+                           const runners::SuiteTest& test) {
+  constexpr size_t kMaxNames = 4;
+  if (others.size() > kMaxNames) return count_text(others.size(), "other test");
+  std::vector<std::string> names;
+  for (const runners::TestName& other : others)
+    names.push_back(plain(other.group == test.group ? other.name : other.group + " " + other.name));
+  return join_with(names, " and ");
+}
+
+// `failure` needs other tests.
+std::string disturbance_in_words(const TestFailure& failure) {
+  const std::string names = names_of_tests(failure.call->others, *failure.call);
+  if (!failure.has_fewest_tests)
+    return "fails together with " + names + ", not all of which may matter";
+  if (failure.kind == FailureKind::kRace) return "race with " + names;
+  if (failure.kind == FailureKind::kNoStall) {
+    return fmt::format("fails together with {}, which {} something behind", names,
+                       failure.call->others.size() == 1 ? "leaves" : "leave");
+  }
+  return fmt::format("fails together with {} ({})", names, kind_in_words(failure));
+}
+
+std::string needs_in_words(const TestRecord& record) {
+  return fmt::format("needs {} before it", names_of_tests(record.needs, record.test));
+}
+
+Json json_of_names(const std::vector<runners::TestName>& names) {
+  Json list = Json::array();
+  for (const runners::TestName& one : names)
+    list.push_back({{"group", one.group}, {"name", one.name}});
+  return list;
+}
+
 // One line, which may be empty.
 std::string result_in_words(const TestRecord& record) {
+  const std::string together = fmt::format("{} of {} of all tests failed", record.failures_together,
+                                           count_text(record.runs_together, "run"));
+  if (record.status() == TestStatus::kDisturbed) {
+    return disturbance_in_words(record.failures.front()) +
+           (record.failures_together > 0 ? "; " + together : "");
+  }
+  if (!record.needs.empty() && !record.test.is_together)
+    return fmt::format("{}, but the order varies; {}", needs_in_words(record), together);
   const std::string rate =
       fmt::format("{} of {} failed", record.failing_seeds.size(), count_text(record.runs, "seed"));
   if (record.status() == TestStatus::kFlaky) {
@@ -105,9 +152,12 @@ Json or_null(bool is_known, Json value) { return is_known ? std::move(value) : J
 
 }  // namespace
 
-SuiteReport::SuiteReport(std::vector<TestRecord> records, const ExecArguments& arguments,
-                         const Context& context)
-    : records_(std::move(records)), arguments_(arguments), context_(context) {
+SuiteReport::SuiteReport(std::vector<TestRecord> records, BatchSummary together,
+                         const ExecArguments& arguments, const Context& context)
+    : records_(std::move(records)),
+      together_(std::move(together)),
+      arguments_(arguments),
+      context_(context) {
   for (TestRecord& record : records_) {
     std::ranges::sort(record.failing_seeds);
     for (TestFailure& failure : record.failures) std::ranges::sort(failure.seeds);
@@ -135,7 +185,8 @@ ExitCode SuiteReport::exit_code() const {
   };
   if (arguments_.record && std::ranges::any_of(records_, lacks_reproducer)) return kExitInternal;
   if (has(TestStatus::kNondeterministic)) return kExitNondeterminism;
-  if (has(TestStatus::kFlaky) || has(TestStatus::kAlwaysFails)) return kExitFinding;
+  if (has(TestStatus::kFlaky) || has(TestStatus::kDisturbed) || has(TestStatus::kAlwaysFails))
+    return kExitFinding;
   return has(TestStatus::kInconclusive) || has(TestStatus::kNotRun) ? kExitInconclusive
                                                                     : kExitExpected;
 }
@@ -153,12 +204,18 @@ std::string SuiteReport::summary() const {
   for (const auto& [status, count] : counts)
     parts.push_back(fmt::format("{} {}", count_text(count), words_of_status(status).counted));
   if (fewest != UINT64_MAX) parts.back() += " at least " + count_text(fewest, "seed");
-  return fmt::format("{}{}, {}{}{}", interrupted() ? "Interrupted. " : "",
+  const std::string together =
+      together_.runs == 0
+          ? ""
+          : ". The tests also ran together " +
+                (together_.runs == 1 ? "once" : count_text(together_.runs) + " times");
+  return fmt::format("{}{}, {}{}{}{}", interrupted() ? "Interrupted. " : "",
                      count_text(records_.size(), "test"), count_text(runs, "seed"),
-                     parts.empty() ? "" : ": ", join_with(parts, ", "));
+                     parts.empty() ? "" : ": ", join_with(parts, ", "), together);
 }
 
-std::string SuiteReport::repeat_seed(const SuiteTest& test, const TestFailure& failure) const {
+std::string SuiteReport::repeat_seed(const TestRecord& record, const TestFailure& failure) const {
+  const runners::SuiteTest& test = failure.call ? *failure.call : record.test;
   std::string options =
       fmt::format("--seed {}{}", failure.lowest.seed, scenario_options_text(arguments_));
   for (const std::string& setting : settings_of(test, failure.max_stall_ms))
@@ -173,24 +230,25 @@ std::string SuiteReport::repeat_shrunk(const TestFailure& failure) const {
 }
 
 std::string SuiteReport::details(const TestRecord& record, const TestFailure& failure) const {
-  constexpr size_t kMaxStallsShown = 3;
   std::string text = fmt::format("seed {}{}: {}\n", failure.lowest.seed,
                                  stall_limit_text(failure.max_stall_ms), failure.lowest.message);
-  const std::vector<std::string>& stalls = failure.stalls;
-  const size_t hidden = stalls.size() - std::min(stalls.size(), kMaxStallsShown);
-  if (hidden > 0) text += fmt::format("({}: see --json)\n", count_text(hidden, "earlier stall"));
-  for (size_t i = hidden; i < stalls.size(); ++i) text += stalls[i] + "\n";
+  const size_t hidden = failure.stalls.size() - failure.foremost_stalls.size();
+  if (hidden > 0) text += fmt::format("({} not shown: see --json)\n", count_text(hidden, "stall"));
+  for (const std::string& stall : failure.foremost_stalls) text += stall + "\n";
   if (failure.kind == FailureKind::kUndecided && !failure.evidence.empty())
     text += failure.evidence + "\n";
-  if (record.status() == TestStatus::kAlwaysFails) {
+  if (record.status() == TestStatus::kAlwaysFails ||
+      (failure.needs_others() && failure.kind == FailureKind::kNoStall)) {
     text += end_of_output(failure.output);
     if (!failure.record_failure.empty()) text += failure.record_failure + "\n";
   } else {
     for (const std::string& note : failure.notes) text += note + "\n";
   }
   const std::string shrunk = repeat_shrunk(failure);
-  return text +
-         fmt::format("repeat: {}\n", shrunk.empty() ? repeat_seed(record.test, failure) : shrunk);
+  if (!shrunk.empty()) return text + fmt::format("repeat: {}\n", shrunk);
+  if (record.test.is_built)
+    text += "This command runs the test as it was built now, and not after an edit.\n";
+  return text + fmt::format("repeat: {}\n", repeat_seed(record, failure));
 }
 
 std::string SuiteReport::details(const TestRecord& record) const {
@@ -200,15 +258,28 @@ std::string SuiteReport::details(const TestRecord& record) const {
     return details(record, first_failure(record));
   std::string text;
   for (const TestFailure& failure : record.failures) {
-    text += fmt::format("{}, in {}: {}\n{}", kind_in_words(failure),
-                        count_text(failure.seeds.size(), "seed"), plain(failure.identity),
-                        indented(details(record, failure)));
+    text +=
+        fmt::format("{}, in {}: {}\n{}",
+                    failure.needs_others() ? disturbance_in_words(failure) : kind_in_words(failure),
+                    count_text(failure.seeds.size(), "seed"), plain(failure.identity),
+                    indented(details(record, failure)));
   }
   return text;
 }
 
+std::string SuiteReport::tests_that_need_others() const {
+  std::string text;
+  size_t count = 0;
+  for (const TestRecord& record : records_) {
+    if (record.needs.empty() || !record.test.is_together || ++count > kMaxNamesShown) continue;
+    text +=
+        fmt::format("  {} {} {}\n", record.test.group, record.test.name, needs_in_words(record));
+  }
+  if (count > kMaxNamesShown) text += "  (more: see --json)\n";
+  return count == 0 ? "" : "Tests that fail only alone, and so ran with others:\n" + text + "\n";
+}
+
 std::string SuiteReport::text() const {
-  constexpr size_t kMaxNamesShown = 20;
   std::string text;
   size_t number = 0;  // within the tests of one status
   for (size_t i = 0; i < records_.size(); ++i) {
@@ -229,7 +300,10 @@ std::string SuiteReport::text() const {
                         record.test.group, record.test.name, result.empty() ? "" : ": ", result,
                         more.empty() ? "" : indented(indented(indented(more))));
   }
-  return fmt::format("{}{}{}.\n", text, text.empty() ? "" : "\n", summary());
+  text += (text.empty() ? "" : "\n") + tests_that_need_others();
+  for (const std::string& warning : together_.warnings)
+    text += fmt::format("Warning: {}.\n", plain(warning));
+  return text + summary() + ".\n";
 }
 
 Json SuiteReport::failure_json(const TestRecord& record, const TestFailure& failure) const {
@@ -238,14 +312,16 @@ Json SuiteReport::failure_json(const TestRecord& record, const TestFailure& fail
           {"max_stall_ms", or_null(failure.max_stall_ms > 0, failure.max_stall_ms)},
           {"seed", or_null(record.finding().has_value(), failure.lowest.seed)},
           {"message", failure.lowest.message},
-          {"kind", or_null(record.status() == TestStatus::kFlaky, to_string(failure.kind))},
+          {"kind", or_null(record.status() <= TestStatus::kDisturbed, to_string(failure.kind))},
           {"evidence", failure.evidence},
           {"shortest_stall_us", or_null(failure.shortest_stall_us > 0, failure.shortest_stall_us)},
           {"stalls", failure.stalls},
           {"notes", failure.notes},
           {"output", failure.output},
+          {"with",
+           json_of_names(failure.call ? failure.call->others : std::vector<runners::TestName>())},
           {"reproducer", failure.reproducer},
-          {"repeat_seed", record.finding() ? repeat_seed(record.test, failure) : ""},
+          {"repeat_seed", record.finding() ? repeat_seed(record, failure) : ""},
           {"repeat_shrunk", repeat_shrunk(failure)}};
 }
 
@@ -257,6 +333,9 @@ std::string SuiteReport::json() const {
               {"status", words_of_status(record.status()).name},
               {"runs", record.runs},
               {"runs_below_margin", record.runs_below_margin},
+              {"runs_together", record.runs_together},
+              {"failures_together", record.failures_together},
+              {"needs", json_of_names(record.needs)},
               {"rate", failure_rate(record)},
               {"worker_ms", record.time / std::chrono::milliseconds(1)}};
     test.update(failure_json(record, first_failure(record)));
@@ -267,8 +346,11 @@ std::string SuiteReport::json() const {
       test["failures"].push_back(failure_json(record, failure));
     tests.push_back(std::move(test));
   }
-  return dump(
-      {{"outcome", name_of_exec_outcome(exit_code())}, {"message", summary()}, {"tests", tests}});
+  return dump({{"outcome", name_of_exec_outcome(exit_code())},
+               {"message", summary()},
+               {"runs_together", together_.runs},
+               {"warnings", together_.warnings},
+               {"tests", tests}});
 }
 
 std::string SuiteReport::junit() const {

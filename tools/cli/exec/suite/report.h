@@ -13,8 +13,8 @@ namespace seedbed {
 class SuiteReport {
  public:
   // Ranks the records. The other arguments must outlive the report.
-  SuiteReport(std::vector<TestRecord> records, const ExecArguments& arguments,
-              const Context& context);
+  SuiteReport(std::vector<TestRecord> records, BatchSummary together,
+              const ExecArguments& arguments, const Context& context);
 
   ExitCode exit_code() const;
   std::string text() const;
@@ -23,13 +23,15 @@ class SuiteReport {
 
  private:
   std::string summary() const;
-  std::string repeat_seed(const SuiteTest& test, const TestFailure& failure) const;
+  std::string tests_that_need_others() const;
+  std::string repeat_seed(const TestRecord& record, const TestFailure& failure) const;
   std::string repeat_shrunk(const TestFailure& failure) const;
   Json failure_json(const TestRecord& record, const TestFailure& failure) const;
   std::string details(const TestRecord& record, const TestFailure& failure) const;
   std::string details(const TestRecord& record) const;
 
   std::vector<TestRecord> records_;
+  BatchSummary together_;
   const ExecArguments& arguments_;
   const Context& context_;
 };

@@ -1,0 +1,60 @@
+// SuiteHost: what a test runner may do to find the tests of a command. The driver implements it.
+#pragma once
+
+#include <filesystem>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "sim/runners/command_words.h"
+
+namespace seedbed::runners {
+
+// Lets a build tool say how it would call each test binary: with which arguments and variables, and
+// in which directory. The tool must run `sh SCRIPT BINARY ARGUMENT...` in place of each binary.
+// A plugin may instead make a folder `call-*` beside the script, with the files `variables` and
+// `words`. The words are the directory, the binary and the arguments, each ending in a zero.
+class CallRecorder {
+ public:
+  virtual ~CallRecorder() = default;
+
+  // It has the native plugins, and a file `kept` with the path of SuiteHost::folder().
+  virtual std::filesystem::path folder() const = 0;
+  std::string script() const { return folder() / "record_call.sh"; }
+  // The groups of the result are empty. The variables that the tool has added become private.
+  virtual std::vector<TestBinary> calls() const = 0;
+};
+
+struct Listing {
+  std::vector<std::string> lines;  // of stdout
+  std::string report;              // empty unless the runner has written one
+  std::string error;  // a phrase with the last lines that it printed; empty if it succeeded
+};
+
+// Each function that runs a command blocks.
+class SuiteHost {
+ public:
+  virtual ~SuiteHost() = default;
+
+  // What a command with an option such as --version prints to stdout and stderr. It gets no input,
+  // and two minutes. The same question is asked only once.
+  virtual std::string answer_to(const CommandWords& question) = 0;
+  // Runs a build tool outside of the simulation and without a limit, and returns its stdout. Throws
+  // ConfigError if the tool fails.
+  virtual std::string build(const CommandWords& tool) = 0;
+  // Runs the command of `all`, which has no id, in a simulation without stalls. The names of tests
+  // may differ from the native ones: they can depend on the date, random numbers and the machine.
+  virtual Listing run_listing(const SuiteTest& all) = 0;
+  virtual std::unique_ptr<CallRecorder> make_recorder() = 0;
+  // Writes a file that a test's command needs into a new folder below folder(). Returns its path.
+  virtual std::string keep_file(const std::string& name, std::string_view text) = 0;
+  // For the files that the commands of the tests need. Each has a folder `binary-*` there.
+  virtual std::filesystem::path folder() const = 0;
+  virtual void warn(const std::string& sentence) = 0;
+};
+
+// The answer of the request's command to the option --version.
+std::string answer_to_version(const SuiteRequest& request);
+
+}  // namespace seedbed::runners

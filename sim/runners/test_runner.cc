@@ -1,0 +1,71 @@
+#include "sim/runners/test_runner.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "sim/core/check.h"
+#include "sim/runners/runner_table.h"
+
+namespace seedbed::runners {
+
+const std::vector<TestRunner>& all_runners() {
+  static const std::vector<TestRunner> kRunners = [] {
+    std::vector<TestRunner> runners;
+    for (const auto& make : kRunnerTable) runners.push_back(make());
+    return runners;
+  }();
+  return kRunners;
+}
+
+const TestRunner* runner_named(std::string_view name) {
+  const auto found = std::ranges::find(all_runners(), name, &TestRunner::name);
+  return found == all_runners().end() ? nullptr : &*found;
+}
+
+const TestRunner* runner_of(const SuiteRequest& request) {
+  for (const TestRunner& runner : all_runners()) {
+    if (runner.recognises(request)) return &runner;
+  }
+  return nullptr;
+}
+
+void put_in_batch(std::vector<SuiteTest>& tests, TestBatch batch) {
+  const auto shared = std::make_shared<const TestBatch>(std::move(batch));
+  for (SuiteTest& test : tests) {
+    if (test.id.empty()) continue;
+    test.batch = shared;
+    if (test.id_in_batch.empty()) test.id_in_batch = test.id;
+  }
+}
+
+SuiteTest whole_batch(const TestBatch& batch, const TestOrder& order) {
+  SuiteTest all = batch.call({}, order);
+  all.group = batch.name;
+  all.name = "(all tests)";
+  all.is_together = true;
+  all.order = order;
+  return all;
+}
+
+SuiteTest together_with(const SuiteTest& test, std::vector<SuiteTest> others,
+                        const TestOrder& order) {
+  CHECK(test.batch != nullptr && !test.is_together);
+  SuiteTest together = test;
+  together.id.clear();
+  for (const SuiteTest& other : others) {
+    CHECK(other.batch == test.batch);
+    together.others.push_back({other.group, other.name});
+    together.id += other.id_in_batch + '\n';
+  }
+  together.id += test.id_in_batch;
+  others.push_back(test);
+  const SuiteTest call = test.batch->call(others, order);
+  together.command = call.command;
+  together.directory = call.directory;
+  together.runner = call.runner;
+  together.is_together = true;
+  together.order = order;
+  return together;
+}
+
+}  // namespace seedbed::runners
