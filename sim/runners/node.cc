@@ -1,5 +1,5 @@
-// `node --test`, and the scripts of npm. See "Test runner execution model" and "Custom reporters" in
-// the documentation of node:test.
+// `node --test`, and the scripts of npm. See "Test runner execution model" and "Custom reporters"
+// in the documentation of node:test.
 #include <algorithm>
 #include <fstream>
 #include <map>

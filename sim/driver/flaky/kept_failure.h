@@ -1,7 +1,9 @@
-// Judges the present code by a reproducer of `exec`. docs/reference/commands/regress.md has the rules.
+// Judges the present code by a reproducer of `exec`. docs/reference/commands/regress.md has the
+// rules.
 //
 // The recorded stalls and their variants come first. Then the runner must confirm that the test has
-// run. Last comes a hunt with new stalls, whose failures count only if they are of the recorded kind.
+// run. Last comes a hunt with new stalls, whose failures count only if they are of the recorded
+// kind.
 #pragma once
 
 #include <cstdint>

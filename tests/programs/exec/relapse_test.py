@@ -30,20 +30,22 @@ RACY = "const int seen = count; count = seen + 1"
 
 class RelapseCase(Case):
     def judged(self, code, *words):
-        (row,) = json.loads(self.call(SEEDBED, "regress", "--json", *words, code=code).stdout)["files"]
+        done = self.call(SEEDBED, "regress", "--json", *words, code=code)
+        (row,) = json.loads(done.stdout)["files"]
         return row
 
 
 class Relapses(RelapseCase):
     def build(self, add=RACY, start=0, header=""):
         self.write("jobs.c", header + JOBS)
-        self.call("cc", "-g", "-pthread", f"-DADD={add}", f"-DSTART={start}", "-o", "jobs", "jobs.c")
+        self.call("cc", "-g", "-pthread", f"-DADD={add}", f"-DSTART={start}", "-ojobs", "jobs.c")
 
     def setUp(self):
         super().setUp()
         self.build()
         self.exec("--seeds", "300", "--record", "found/a.repro", "./jobs", code=1)
-        (race,) = (file for file in (self.folder / "found").iterdir() if 'kind: "race"' in file.read_text())
+        (race,) = (file for file in (self.folder / "found").iterdir()
+                   if 'kind: "race"' in file.read_text())
         (self.folder / KEPT).mkdir()
         race.rename(self.folder / KEPT / "a.repro")
 
@@ -79,7 +81,8 @@ func TestCoinToss(t *testing.T) {{}}""")
 
     def test_a_test_that_did_not_run_is_neither_a_pass_nor_a_fix(self):
         self.build("TestCoin", "t.Fail()")
-        self.assertIn("no test ran", self.exec("--seeds", "2", "./t", "-test.run=Typo", code=2).stderr)
+        self.assertIn("no test ran",
+                      self.exec("--seeds", "2", "./t", "-test.run=Typo", code=2).stderr)
         self.exec("./t", "-test.run=Typo")
         self.exec("--seeds", "1", "--record", f"{KEPT}/a.repro", "./t", "-test.run=Coin", code=1)
         for name, body in (("TestDie", "t.Fail()"), ("TestCoin", "t.Skip()")):

@@ -1,4 +1,4 @@
-"""Tests of `exec --suite` with tests that disturb or need each other. The arguments name the suites."""
+"""Tests of suites whose tests disturb or need each other. The arguments name the suites."""
 
 import json
 import os
@@ -25,6 +25,9 @@ class TogetherCase(SuiteCase):
         self.assertEqual(test["status"], "disturbed")
         return [other["name"] for other in test["with"]]
 
+    def failing_sets(self, tests):
+        return [{name, *self.partners(test)} for name, test in tests.items() if test["failures"]]
+
     def needs(self, test):
         return [other["name"] for other in test["needs"]]
 
@@ -40,8 +43,9 @@ class GoTogether(TogetherCase):
 
     def test_a_shuffle_shows_the_test_that_leaves_something_behind(self):
         self.write("shop_test.go", NAMES)
-        done = self.exec("--suite", "--seeds", "20", "--record", "kept", *self.GO, "-shuffle=on", code=1)
-        self.assertIn("TestStartsEmpty: fails together with TestAddsName, which leaves", done.stdout)
+        done = self.exec("--suite", "--seeds", "20", "--record", "kept", *self.GO, "-shuffle=on",
+                         code=1)
+        self.assertIn("TestStartsEmpty: fails together with TestAddsName, which", done.stdout)
         self.assertEqual([file.suffix for file in (self.folder / "kept").iterdir()], [".repro"])
         repeat = done.stdout.split("repeat: ")[1].splitlines()[0]
         self.assertIn("the same run", self.call("sh", "-c", repeat, code=1).stderr)
@@ -74,8 +78,7 @@ func TestFeet(t *testing.T) { measure(t, "ft") }
 func TestOther(t *testing.T) { t.Parallel() }""")
         tests = self.suite("--seeds", "20", "--shuffle", "--shrink-time", "9m", "--set",
                            "options.supervision.stall_at=sync", *self.GO, code=1)
-        found = [{name, *self.partners(test)} for name, test in tests.items() if test["failures"]]
-        self.assertEqual(found[0], {"TestMetres", "TestFeet"})
+        self.assertEqual(self.failing_sets(tests)[0], {"TestMetres", "TestFeet"})
 
     def test_a_test_that_needs_another_fails_only_if_the_order_varies(self):
         self.write("shop_test.go", NAMES + """
@@ -89,8 +92,7 @@ func TestFinds(t *testing.T) { if !names["ada"] { t.Fail() } }""")
         self.write("shop_test.go", NAMES.replace('"testing"', '("os"; "testing")') + """
 func TestExits(t *testing.T) { if names["ada"] { os.Exit(3) } }""")
         tests = self.suite("--seeds", "1", *self.GO, code=1)
-        self.assertEqual([{name, *self.partners(test)} for name, test in tests.items() if test["failures"]],
-                         [{"TestExits", "TestAddsName"}])
+        self.assertEqual(self.failing_sets(tests), [{"TestExits", "TestAddsName"}])
 
 
 @unittest.skipUnless(shutil.which("pytest"), "needs pytest")
@@ -125,7 +127,8 @@ def test_opens(): Session()
         version = self.call("pytest", "--version").stdout.split()[1]
         if tuple(map(int, version.split(".")[:2])) < (8, 4):
             self.skipTest("needs pytest 8.4")
-        self.assertEqual(self.statuses("--no-shrink", "pytest", code=1), {"test_opens": "always_fails"})
+        self.assertEqual(self.statuses("--no-shrink", "pytest", code=1),
+                         {"test_opens": "always_fails"})
 
 
 @unittest.skipUnless(shutil.which("ctest"), "needs CTest")
@@ -158,7 +161,8 @@ class CTestSuite(TogetherCase):
             add_test(read cat file)
             add_test(clean test ! -f file)""")
         tests = self.suite("--seeds", "1", "ctest", code=1)
-        self.assertEqual((self.partners(tests["clean"]), self.needs(tests["read"])), (["write"], ["write"]))
+        self.assertEqual(self.partners(tests["clean"]), ["write"])
+        self.assertEqual(self.needs(tests["read"]), ["write"])
 
     def test_each_shard_finds_what_its_tests_need(self):
         self.define("add_test(a touch file)\nadd_test(b cat file)")
@@ -204,8 +208,10 @@ class NodeTogether(TogetherCase):
         self.assertFalse((self.folder / "ran").exists())
 
     def install(self, package, header):
-        self.write("package.json", json.dumps({"scripts": {"test": "NODE_OPTIONS= " + package.split("@")[0]}}))
-        if subprocess.run(["npm", "install", "--ignore-scripts", package], cwd=self.folder).returncode:
+        script = "NODE_OPTIONS= " + package.split("@")[0]
+        self.write("package.json", json.dumps({"scripts": {"test": script}}))
+        words = ["npm", "install", "--ignore-scripts", package]
+        if subprocess.run(words, cwd=self.folder).returncode != 0:
             self.skipTest(f"npm cannot install {package}")
         self.write("a.test.js", header + self.BODY + 'require("fs").writeFileSync("ran", "");')
 
@@ -296,7 +302,8 @@ class JavaTogether(TogetherCase):
             <properties><maven.compiler.source>8</maven.compiler.source>
               <maven.compiler.target>8</maven.compiler.target></properties>
             <dependencies><dependency><groupId>org.junit.jupiter</groupId>
-              <artifactId>junit-jupiter</artifactId><version>5.11.4</version></dependency></dependencies>
+              <artifactId>junit-jupiter</artifactId><version>5.11.4</version></dependency>
+            </dependencies>
             <build><testSourceDirectory>.</testSourceDirectory><plugins><plugin>
               <artifactId>maven-surefire-plugin</artifactId><version>3.5.2</version>
             </plugin></plugins></build></project>""")

@@ -1,5 +1,5 @@
-// BatchHunt: runs the tests of a suite together, as the user's command does, and finds out why a test
-// has another result there than alone.
+// BatchHunt: runs the tests of a suite together, as the user's command does, and finds out why a
+// test has another result there than alone.
 //
 //   BatchHunt together(plan, context, records);
 //   together.run_seeds(std::nullopt);

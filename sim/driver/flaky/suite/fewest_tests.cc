@@ -1,6 +1,6 @@
 // The search is delta debugging (Zeller and Hildebrandt, 2002), for a test that may also pass by
-// chance. Only a run that meets the goal changes the set, so chance can leave it too large, but never
-// wrong.
+// chance. Only a run that meets the goal changes the set, so chance can leave it too large, but
+// never wrong.
 #include "sim/driver/flaky/suite/fewest_tests.h"
 
 #include <algorithm>

@@ -1,5 +1,5 @@
-// A suite's reproducer runs a binary that a tool such as Go or Maven has built. To judge the present
-// code, that binary must be built again, so the reproducer keeps the suite's command.
+// A suite's reproducer runs a binary that a tool such as Go or Maven has built. To judge the
+// present code, that binary must be built again, so the reproducer keeps the suite's command.
 #pragma once
 
 #include <memory>

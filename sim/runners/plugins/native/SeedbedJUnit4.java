@@ -24,7 +24,7 @@ import org.junit.runner.manipulation.Filter;
 import org.junit.runner.notification.Failure;
 import org.junit.runner.notification.RunListener;
 
-/** Discovers and runs the tests of JUnit 4. Under Maven, Surefire's classes say which of them count. */
+/** Discovers and runs the tests of JUnit 4. Under Maven, Surefire says which of them count. */
 final class SeedbedJUnit4 extends SeedbedSuite<SeedbedJUnit4.Case> {
   /** A test, and the runner of the class in which it was found. */
   static final class Case {
@@ -57,7 +57,9 @@ final class SeedbedJUnit4 extends SeedbedSuite<SeedbedJUnit4.Case> {
     Object checker = hasSurefire ? create("common.junit4.JUnit4TestChecker") : null;
     for (String name : classes) {
       Class<?> type = Class.forName(name, false, ClassLoader.getSystemClassLoader());
-      if (checker == null ? hasTests(type) : (Boolean) checker.getClass().getMethod("accept", Class.class).invoke(checker, type)) {
+      boolean isTest = checker == null ? hasTests(type)
+          : (Boolean) checker.getClass().getMethod("accept", Class.class).invoke(checker, type);
+      if (isTest) {
         Runner runner = Request.aClass(type).getRunner();
         addTests(runner, runner.getDescription());
       }
@@ -72,7 +74,8 @@ final class SeedbedJUnit4 extends SeedbedSuite<SeedbedJUnit4.Case> {
       return false;
     }
     return type.isAnnotationPresent(RunWith.class) || TestCase.class.isAssignableFrom(type)
-        || Arrays.stream(type.getMethods()).anyMatch(method -> method.isAnnotationPresent(Test.class));
+        || Arrays.stream(type.getMethods())
+               .anyMatch(method -> method.isAnnotationPresent(Test.class));
   }
 
   private static Object create(String name) throws ReflectiveOperationException {
@@ -99,7 +102,8 @@ final class SeedbedJUnit4 extends SeedbedSuite<SeedbedJUnit4.Case> {
   }
 
   private static boolean hasCategory(Description test, String names) throws ClassNotFoundException {
-    Category ofClass = test.getTestClass() == null ? null : test.getTestClass().getAnnotation(Category.class);
+    Category ofClass =
+        test.getTestClass() == null ? null : test.getTestClass().getAnnotation(Category.class);
     for (Category category : new Category[] {test.getAnnotation(Category.class), ofClass}) {
       for (String name : category == null ? new String[0] : names.split(",")) {
         if (Arrays.stream(category.value()).anyMatch(Class.forName(name)::isAssignableFrom)) {
@@ -118,12 +122,14 @@ final class SeedbedJUnit4 extends SeedbedSuite<SeedbedJUnit4.Case> {
   @Override
   void execute(Map<String, Case> chosen, long seed) {
     Map<Runner, Map<Description, String>> classes = new LinkedHashMap<>();
-    chosen.forEach((id, test) -> classes.computeIfAbsent(test.runner, key -> new HashMap<>()).put(test.description, id));
+    chosen.forEach((id, test)
+                       -> classes.computeIfAbsent(test.runner, key -> new HashMap<>())
+                              .put(test.description, id));
     classes.forEach((runner, ids) -> {
       Request request = Request.runner(runner).filterWith(new Chosen(ids.keySet()));
       if (seed != 0) {
         request = request.sortWith(Comparator.comparingLong(
-            test -> new Random((seed + test.getDisplayName().hashCode()) * 0x9E3779B97F4A7C15L).nextLong()));
+            test -> new Random(spread(seed + test.getDisplayName().hashCode())).nextLong()));
       }
       JUnitCore core = new JUnitCore();
       core.addListener(new Listener(ids));
@@ -159,7 +165,8 @@ final class SeedbedJUnit4 extends SeedbedSuite<SeedbedJUnit4.Case> {
 
     /** A node that is no chosen test is a class around them, or a case that one has made. */
     private List<String> idsOf(Description node) {
-      return ids.containsKey(node) ? Collections.singletonList(ids.get(node)) : new ArrayList<>(ids.values());
+      return ids.containsKey(node) ? Collections.singletonList(ids.get(node))
+                                   : new ArrayList<>(ids.values());
     }
 
     @Override

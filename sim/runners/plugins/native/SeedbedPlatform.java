@@ -64,12 +64,15 @@ final class SeedbedPlatform extends SeedbedSuite<String> implements TestExecutio
     if (chosen.size() == 1) {
       request.selectors(DiscoverySelectors.selectUniqueId(chosen.values().iterator().next()));
     } else {
-      PostDiscoveryFilter isChosen = node -> FilterResult.includedIf(ids.containsKey(node.getUniqueId().toString()));
+      PostDiscoveryFilter isChosen =
+          node -> FilterResult.includedIf(ids.containsKey(node.getUniqueId().toString()));
       request = requestForClasses().filters(isChosen);
     }
     if (seed != 0) {
-      request.configurationParameter("junit.jupiter.testmethod.order.default", "org.junit.jupiter.api.MethodOrderer$Random");
-      request.configurationParameter("junit.jupiter.execution.order.random.seed", Long.toString(seed * 0x9E3779B97F4A7C15L));
+      request.configurationParameter(
+          "junit.jupiter.testmethod.order.default", "org.junit.jupiter.api.MethodOrderer$Random");
+      request.configurationParameter(
+          "junit.jupiter.execution.order.random.seed", Long.toString(spread(seed)));
     }
     launcher.execute(request.build(), this);
   }

@@ -39,7 +39,8 @@ public final class SeedbedRecorder {
     Path settingsFile = Paths.get(command.get(tail)).resolve(command.get(command.size() - 2));
     Properties settings = SeedbedSuite.load(settingsFile);
     // Surefire may start a JVM for each class, and each of those knows all classes.
-    int module = (System.getProperty("user.dir") + SeedbedSuite.numbered(settings, "tc.")).hashCode();
+    int module =
+        (System.getProperty("user.dir") + SeedbedSuite.numbered(settings, "tc.")).hashCode();
     if (new File(calls, "module" + module).createNewFile()) {
       record(command, tail, settings, Files.createTempDirectory(Paths.get(calls), "call-"));
     }
@@ -63,7 +64,8 @@ public final class SeedbedRecorder {
     Path kept = Files.createTempDirectory(Paths.get(read(call.resolveSibling("kept"))), "binary-");
     write(call.resolve("variables"), variablesWithoutAgent());
     Path folder = Paths.get(command.get(tail));
-    Files.copy(folder.resolve(command.get(command.size() - 2)), kept.resolve("surefire.properties"));
+    Files.copy(
+        folder.resolve(command.get(command.size() - 2)), kept.resolve("surefire.properties"));
     Files.copy(folder.resolve(command.get(command.size() - 1)), kept.resolve("system.properties"));
 
     List<String> classPath = SeedbedSuite.numbered(settings, "classPathUrl.");

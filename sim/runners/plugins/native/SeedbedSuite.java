@@ -17,20 +17,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Random;
+import java.util.SplittableRandom;
 import java.util.regex.Pattern;
 
 /**
  * The plugin of `seedbed exec --suite` for JUnit. It runs inside the simulation, in the place of
- * Surefire or Gradle's worker, and with its settings. After the discovery it asks Seedbed for a test,
- * runs that one, and reports how it ended. If Seedbed names none, it reports the list of tests. With
- * SEEDBED_TEST_ORDER, it runs several tests, and reports the result of each.
+ * Surefire or Gradle's worker, and with its settings. After the discovery it asks Seedbed for a
+ * test, runs that one, and reports how it ended. If Seedbed names none, it reports the list of
+ * tests. With SEEDBED_TEST_ORDER, it runs several tests, and reports the result of each.
  *
  * @param <T> what the version of JUnit knows a test by
  */
 abstract class SeedbedSuite<T> {
   private static final Path CHOICE_FILE = Paths.get("/proc/seedbed/test");
   private static final String ORDER = System.getenv("SEEDBED_TEST_ORDER");
-  private static final String REPORT_FILE = ORDER == null ? "/proc/seedbed/report" : "/proc/seedbed/results";
+  private static final String REPORT_FILE =
+      ORDER == null ? "/proc/seedbed/report" : "/proc/seedbed/results";
 
   private final Map<String, T> tests = new LinkedHashMap<>(); // by "CLASS#NAME"
   private final Map<String, String> results = new HashMap<>(); // likewise, as JSON
@@ -60,7 +62,8 @@ abstract class SeedbedSuite<T> {
         return;
       }
     }
-    if (!matches("includePatterns", type, method, true) || matches("excludePatterns", type, method, false)
+    if (!matches("includePatterns", type, method, true)
+        || matches("excludePatterns", type, method, false)
         || !matches("commandPatterns", type, method, true)) {
       return;
     }
@@ -103,8 +106,9 @@ abstract class SeedbedSuite<T> {
         place = frame.getFileName() + ":" + frame.getLineNumber();
       }
     }
-    note(id, json("id", id, "outcome", "failed", "test", id, "exception", cause.getClass().getName(),
-        "site", site, "place", place));
+    note(id,
+        json("id", id, "outcome", "failed", "test", id, "exception", cause.getClass().getName(),
+            "site", site, "place", place));
   }
 
   private void note(String id, String result) {
@@ -144,7 +148,12 @@ abstract class SeedbedSuite<T> {
         note(id, json("id", id, "outcome", "skipped"));
       }
     }
-    send(ORDER != null ? "{}\n" : choice.isEmpty() ? listTests() : results.getOrDefault(choice, json("outcome", "absent")));
+    if (ORDER != null) {
+      send("{}\n");
+    } else {
+      send(
+          choice.isEmpty() ? listTests() : results.getOrDefault(choice, json("outcome", "absent")));
+    }
     if (failure != null) {
       failure.printStackTrace(output);
       output.println("FAILED: " + failure);
@@ -158,11 +167,16 @@ abstract class SeedbedSuite<T> {
     String only = System.getenv("SEEDBED_TEST_CLASS");
     classes.removeIf(name -> only != null && !outermost(name).equals(only));
     if (seed != 0 || setting("runOrder").equals("random")) {
-      Collections.shuffle(classes, seed != 0 ? new Random(seed * 0x9E3779B97F4A7C15L) : new Random());
+      Collections.shuffle(classes, seed != 0 ? new Random(spread(seed)) : new Random());
     } else if (setting("runOrder").endsWith("alphabetical")) {
       classes.sort(setting("runOrder").startsWith("reverse") ? Collections.reverseOrder() : null);
     }
     return classes;
+  }
+
+  /** The first numbers of a Random hardly differ for seeds that are close. */
+  static long spread(long seed) {
+    return new SplittableRandom(seed).nextLong();
   }
 
   private static String outermost(String name) {
@@ -194,15 +208,19 @@ abstract class SeedbedSuite<T> {
   }
 
   private String listTests() {
-    boolean forksForEachClass = !setting("forkTestSet").isEmpty() || setting("forksForEachClass").equals("true");
+    boolean forksForEachClass =
+        !setting("forkTestSet").isEmpty() || setting("forksForEachClass").equals("true");
     List<String> entries = new ArrayList<>();
     for (String id : tests.keySet()) {
       String[] parts = id.split("#", 2);
-      entries.add(json("group", parts[0], "name", parts[1], "id", id, "batch", forksForEachClass ? outermost(id) : ""));
+      entries.add(json("group", parts[0], "name", parts[1], "id", id, "batch",
+          forksForEachClass ? outermost(id) : ""));
     }
-    String warning = setting("parallel").matches("|none") ? "" : "--suite does not apply `parallel` of Surefire: it runs these tests one after another";
-    return "{\"tests\":[" + String.join(",", entries) + "],\"warning\":\"" + warning + "\",\"varies\":"
-        + (varies() || setting("runOrder").equals("random")) + "}";
+    String warning = setting("parallel").matches("|none")
+        ? ""
+        : "--suite does not apply `parallel` of Surefire: it runs these tests one after another";
+    return "{\"tests\":[" + String.join(",", entries) + "],\"warning\":\"" + warning
+        + "\",\"varies\":" + (varies() || setting("runOrder").equals("random")) + "}";
   }
 
   /** An object with those names and values, which have no control characters. */

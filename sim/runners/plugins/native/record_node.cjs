@@ -18,7 +18,8 @@ function packageOfProgram() {
 const runners = JSON.parse(process.env.SEEDBED_NODE_RUNNERS ?? "{}");
 if (process.env.NODE_TEST_CONTEXT || Object.hasOwn(runners, packageOfProgram())) {
   const variables = { ...process.env };
-  variables.NODE_OPTIONS = (variables.NODE_OPTIONS ?? "").replace(/--require="[^"]*record_node.cjs" ?/, "");
+  variables.NODE_OPTIONS =
+    (variables.NODE_OPTIONS ?? "").replace(/--require="[^"]*record_node.cjs" ?/, "");
   variables.PATH &&= variables.PATH.replace(`${__dirname}:`, "");
   for (const name of Object.keys(variables)) {
     // The settings of npm may hold its credentials.

@@ -9,7 +9,8 @@ const { resolve } = require("node:path");
 module.exports = (paths) => {
   const named = JSON.parse(process.env.SEEDBED_TEST_FILES ?? "null")?.map((file) => resolve(file));
   const kept = paths.filter((path) => named?.includes(path) ?? true);
-  const { version } = createRequire(realpathSync(process.env.SEEDBED_NODE_PROGRAM))("../package.json");
+  const { version } =
+    createRequire(realpathSync(process.env.SEEDBED_NODE_PROGRAM))("../package.json");
   if (parseInt(version) < 27) {
     writeFileSync(2, `seedbed: --suite needs Jest 27 or later, but this is Jest ${version}\n`);
     process.exit(1);

@@ -20,7 +20,8 @@ exports.askForTests = () => {
 exports.sendReport = (report) => writeFileSync("/proc/seedbed/report", JSON.stringify(report));
 
 /** @param {object} result */
-exports.sendResult = (result) => writeFileSync("/proc/seedbed/results", `${JSON.stringify(result)}\n`);
+exports.sendResult = (result) =>
+  writeFileSync("/proc/seedbed/results", `${JSON.stringify(result)}\n`);
 
 /** Numbers the tests that have the same name, and gives each an id without control characters.
  * @template {{name: string}} Test

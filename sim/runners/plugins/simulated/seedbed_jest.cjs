@@ -1,6 +1,6 @@
-// The plugin of `seedbed exec --suite` for Jest. It runs inside the simulation, as the `testRunner` of
-// each file, and lets jest-circus do the work. When the file has defined its tests, the plugin asks
-// Seedbed which of them to run, and skips the others.
+// The plugin of `seedbed exec --suite` for Jest. It runs inside the simulation, as the `testRunner`
+// of each file, and lets jest-circus do the work. When the file has defined its tests, the plugin
+// asks Seedbed which of them to run, and skips the others.
 "use strict";
 
 const { realpathSync, writeFileSync } = require("node:fs");
@@ -10,7 +10,8 @@ const gate = require("./node_gate.cjs");
 
 // Each package depends on the next, which matters if they are not installed side by side.
 const circus = ["jest-cli", "jest-config", "jest-circus/runner"].reduce(
-  (file, name) => createRequire(file).resolve(name), realpathSync(process.env.SEEDBED_NODE_PROGRAM));
+  (file, name) => createRequire(file).resolve(name),
+  realpathSync(process.env.SEEDBED_NODE_PROGRAM));
 
 const listing = { tests: [], varies: false };
 let hasReported = false;
@@ -50,18 +51,21 @@ class TestFile {
     const ids = new Set(gate.askForTests());
     const tests = gate.withIds(testsIn(root), `${this.group} > `);
     for (const test of tests) {
-      if (ids.has(test.id) || (gate.isTogether && ids.size === 0)) this.chosen.set(test.entry, test);
+      if (ids.has(test.id) || (gate.isTogether && ids.size === 0))
+        this.chosen.set(test.entry, test);
     }
     if (!gate.isTogether && ids.size === 0) {
       listing.varies ||= listing.tests.length > 0 || tests.some(({ entry }) => entry.concurrent);
-      for (const { name, id } of tests) listing.tests.push({ file: this.file, group: this.group, name, id });
+      for (const { name, id } of tests)
+        listing.tests.push({ file: this.file, group: this.group, name, id });
     }
     skipOthers(root, this.chosen);
   }
 
   /** The first attempt of a test counts. */
   note({ id }, outcome, errors = []) {
-    if (this.results.get(id)?.outcome === "failed" || this.results.has(id) && outcome !== "failed") return;
+    const known = this.results.get(id)?.outcome;
+    if (known === "failed" || (known && outcome !== "failed")) return;
     // Jest pairs what was thrown with an error from the definition of the test.
     const site = [errors[0]].flat().map(gate.describeError).find((fields) => fields.site);
     this.results.set(id, { id, outcome, ...(outcome === "failed" && { test: id, ...site }) });
@@ -101,11 +105,17 @@ module.exports = async (globalConfig, config, environment, runtime, path, ...oth
   };
   const runner = require(circus);
   try {
-    const result = await (runner.default ?? runner)(globalConfig, config, environment, runtime, path, ...others);
+    const result =
+      await (runner.default ?? runner)(globalConfig, config, environment, runtime, path, ...others);
     if (!gate.isTogether && file.results.size > 0) file.leave(result);
     return result;
   } catch (error) {
-    listing.tests.push({ file: file.file, group: file.group, name: "(all tests)", error: String(error?.stack ?? error) });
+    listing.tests.push({
+      file: file.file,
+      group: file.group,
+      name: "(all tests)",
+      error: String(error?.stack ?? error)
+    });
     throw error;
   }
 };

@@ -1,8 +1,9 @@
 // The plugin of `seedbed exec --suite` for node:test. It runs inside the simulation, both as a
 // preloaded module and as the reporter of one file of tests.
 //
-// --test-name-pattern has selected the tests, and perhaps others of the same name. The reporter says
-// how the chosen ones ended. If Seedbed names none, it reports the list of the tests that have run.
+// --test-name-pattern has selected the tests, and perhaps others of the same name. The reporter
+// says how the chosen ones ended. If Seedbed names none, it reports the list of the tests that have
+// run.
 "use strict";
 
 const { createHook } = require("node:async_hooks");
@@ -53,7 +54,12 @@ function resultOf({ id, name, result, suites }) {
   if (!error) return { outcome: result.isSkipped ? "skipped" : "passed" };
   writeFileSync(1, `${name}\n${inspect(error.cause ?? error)}\n`);
   const site = gate.describeError(error.cause instanceof Error ? error.cause : error);
-  return { outcome: "failed", test: gate.isTogether ? id : name, exception: error.failureType, ...site };
+  return {
+    outcome: "failed",
+    test: gate.isTogether ? id : name,
+    exception: error.failureType,
+    ...site
+  };
 }
 
 /** @param {string[]} ids */

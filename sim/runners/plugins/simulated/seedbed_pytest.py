@@ -126,7 +126,7 @@ class Plugin:
 
 
 def shuffled(items: list[pytest.Item], seed: str) -> list[pytest.Item]:
-    """The tests of a module or a class stay together, and two tests have the same order in any part."""
+    """Modules and classes stay together, and two tests have the same order in any part."""
     return sorted(items, key=lambda item: [random.Random(seed + node.nodeid).random()
                                            for node in item.listchain()])
 
@@ -154,7 +154,8 @@ class SeveralTests(Plugin):
     @pytest.hookimpl(hookwrapper=True, tryfirst=True)
     def pytest_runtest_protocol(self, item: pytest.Item) -> Generator[None, Any, None]:
         yield
-        result = {"id": self.names.get(item) or self.id_of(item), **self.attempts[item.nodeid].result}
+        result = {"id": self.names.get(item) or self.id_of(item),
+                  **self.attempts[item.nodeid].result}
         write(self.results_file, dumps(result).encode() + b"\n")
 
     @pytest.hookimpl(hookwrapper=True, tryfirst=True)

@@ -40,7 +40,8 @@ export default class {
     }
     // The default seed of a shuffle is the time, which each run has anew.
     for (const { sequence } of [vitest, ...vitest.projects].map(({ config }) => config)) {
-      if (Math.abs(sequence.seed - Date.now()) < MINUTE_MS) sequence.seed = Math.floor(Math.random() * 2 ** 31);
+      if (Math.abs(sequence.seed - Date.now()) < MINUTE_MS)
+        sequence.seed = Math.floor(Math.random() * 2 ** 31);
     }
   }
 

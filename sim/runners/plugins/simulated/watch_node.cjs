@@ -1,5 +1,5 @@
-// Loaded into each process of a user's own command inside the simulation. It gives a test runner the
-// option with which that reports its results. It is also the reporter of `node --test`.
+// Loaded into each process of a user's own command inside the simulation. It gives a test runner
+// the option with which that reports its results. It is also the reporter of `node --test`.
 "use strict";
 
 const { existsSync, realpathSync } = require("node:fs");
