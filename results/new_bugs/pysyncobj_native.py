@@ -1,10 +1,11 @@
 """Forces a bug of PySyncObj without Seedbed, in three members on loopback that this script ticks.
 
-    pysyncobj_native.py chunks|restart|snapshot
+    pysyncobj_native.py chunks|rejections|restart|snapshot
 
 A member that is not ticked is paused. The script exits with 1 if the bug shows.
 """
 
+import contextlib
 import importlib
 import os
 import sys
@@ -58,6 +59,28 @@ def append(members: list[Member], item: Any) -> None:
 def chunks(*members: Member) -> bool:
     append(list(members), os.urandom(100_000))  # a follower's tick raises
     return True
+
+
+def rejections(deposed: Member, *others: Member) -> bool:
+    for member in others:
+        member.raft.destroy()
+    for _ in range(3):
+        deposed.items.append("never committed")
+    deposed.raft.doTick()
+    deposed.raft.destroy()
+    for member in others:
+        member.start()
+    leader, follower = elect(list(others))
+    for _ in range(100):  # more than one batch
+        append([leader, follower], os.urandom(500).hex())
+    leader.raft.destroy()  # its successor does not know where the logs differ
+    leader.start()
+    members = elect([leader, follower])
+    deposed.start()
+    with contextlib.suppress(TimeoutError):
+        tick([*members, deposed], deposed.items.rawData)
+    print([len(member.items.rawData()) for member in (*members, deposed)])
+    return bool(deposed.items.rawData())
 
 
 def restart(leader: Member, follower: Member, absent: Member) -> bool:
