@@ -1,5 +1,5 @@
 // TestRunner: all that Seedbed knows about one way to run tests. A new runner is a file like
-// google_test.cc, and a row in runner_table.h. Code in the runner's own language goes into
+// gtest.cc, and a row in runner_table.h. Code in the runner's own language goes into
 // plugins/.
 //
 //   const TestRunner& runner = *runner_named("go");

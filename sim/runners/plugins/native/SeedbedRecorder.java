@@ -31,9 +31,6 @@ public final class SeedbedRecorder {
       return;
     }
     List<String> command = Arrays.asList(read(Paths.get("/proc/self/cmdline")).split("\0"));
-    if (command.stream().noneMatch(word -> word.matches(BOOTER))) {
-      refuse("the class path, but pom.xml sets useModulePath");
-    }
     // The tail follows the jar or the class of Surefire's booter.
     int tail = command.size() - (new File(command.get(command.size() - 1)).isAbsolute() ? 2 : 4);
     Path settingsFile = Paths.get(command.get(tail)).resolve(command.get(command.size() - 2));
@@ -68,7 +65,13 @@ public final class SeedbedRecorder {
         folder.resolve(command.get(command.size() - 2)), kept.resolve("surefire.properties"));
     Files.copy(folder.resolve(command.get(command.size() - 1)), kept.resolve("system.properties"));
 
-    List<String> classPath = SeedbedSuite.numbered(settings, "classPathUrl.");
+    List<String> classPath = new ArrayList<>();
+    // For the module path, one file of arguments stands in the place of the booter.
+    if (System.getProperty("jdk.module.path") != null) {
+      classPath.add(settings.getProperty("testClassesDirectory"));
+      classPath.add(System.getProperty("jdk.module.path"));
+    }
+    classPath.addAll(SeedbedSuite.numbered(settings, "classPathUrl."));
     classPath.addAll(SeedbedSuite.numbered(settings, "surefireClassPathUrl."));
     classPath.add(kept.toString());
     String joined = String.join(File.pathSeparator, classPath);
