@@ -88,7 +88,11 @@ Duration Injector::FaultQueue::rest_before(const Fault& fault) const {
 }
 
 void Injector::FaultQueue::await_service(Active& active) {
-  if (active.fault.waits.for_failover > Duration::zero() && are_other_faults_ahead()) return;
+  // A rolling restart never ends if one of its servers does not become ready again.
+  const bool is_patient = programs_.prolongation <=
+                          std::max(active.fault.waits.for_service, active.fault.waits.for_failover);
+  if (active.fault.waits.for_failover > Duration::zero() && is_patient && are_other_faults_ahead())
+    return;
   const Time now = scheduler_.now();
   const Time since = std::max(programs_.latest_change, active.fault.begin.at + injector_.delay_);
   Fault fault = active.fault;

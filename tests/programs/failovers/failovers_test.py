@@ -83,6 +83,15 @@ class Waiting(Cluster):
                                  rf"{lost['count']} by {old['server']} from")
         self.assertRegex(report, rf"Leaders: {old['server']} from [^;]+; {new['server']} from")
 
+    def test_a_rolling_restart_that_never_ends_does_not_keep_a_fault_waiting(self):
+        self.scenario("fenced", 1, f'end_ms: 2000 dose {{ {CUT} wait_for_service_ms: 3000 '
+                      'until_failover_ms: 3000 } dose { fault: "rolling_restart" role: "db" '
+                      'odds_percent: 100 }')
+        file = self.folder / "s.textproto"
+        # A server is ready only after its first start.
+        self.write(file.name, file.read_text().replace("7000'", "7000 && mkdir /data/ready'"))
+        self.assertEqual(self.run_seed(PASS, "--json")["faults"]["isolate_leader"], 1)
+
     def test_several_failovers_follow_each_other(self):
         self.scenario("fenced", 5, f"end_ms: 2000 dose {{ {CUT} {WAITS} slots: 2 }} dose {{ "
                       f'fault: "kill" leader: true odds_percent: 100 {WAITS} }}', LEADER)
