@@ -17,11 +17,12 @@ namespace {
 
 using runners::TestEnd;
 
-// A batch gets at least one of so many seeds, and further ones within that share of the time that
-// its tests have taken alone.
-constexpr uint64_t kShareOfBatch = 5;
+// A batch gets at least one of so many seeds.
+constexpr uint64_t kShareOfSeeds = 5;
+// It gets further ones within one of so many parts of the time that its tests have taken alone.
+constexpr int64_t kShareOfTime = 12;
 // The tests of a small suite take little time alone, which would leave few orders to try.
-constexpr Duration kTimeForOrdersOfSeed = std::chrono::milliseconds(250);
+constexpr Duration kTimeForOrdersOfSeed = std::chrono::milliseconds(100);
 
 WorkerJson json_of_fewest(const FewestTests& found) {
   return {found.test,
@@ -59,7 +60,7 @@ BatchRun BatchHunt::run_numbered(uint64_t number) const {
 }
 
 uint64_t BatchHunt::certain_runs() const {
-  return plan_.search.hunt.seeds / (plan_.shuffles ? 1 : kShareOfBatch);
+  return plan_.search.hunt.seeds / (plan_.shuffles ? 1 : kShareOfSeeds);
 }
 
 runners::SuiteTest BatchHunt::call_of(const Batch& batch, const BatchRun& run) const {
@@ -123,7 +124,7 @@ WorkerTask BatchHunt::task_of_seeds(Batch& batch, uint64_t part, uint64_t parts,
       batch.tests->varies && !time
           ? kTimeForOrdersOfSeed * static_cast<int64_t>(seeds) / std::ssize(batches_)
           : Duration();
-  const Duration budget = time.value_or(std::max<Duration>(alone / kShareOfBatch, for_orders) /
+  const Duration budget = time.value_or(std::max<Duration>(alone / kShareOfTime, for_orders) /
                                         static_cast<int64_t>(parts));
   const auto work = [=, this, &batch](const MessageSocket& parent) {
     const Duration begin = coarse_real_time();
