@@ -27,6 +27,7 @@
 #include "sim/driver/flaky/test_scenario.h"
 #include "sim/driver/load/scenario_files.h"
 #include "sim/explore/reproducer/replay/variables.h"
+#include "sim/run/roles/option_value.h"
 #include "sim/run/text/text_blocks.h"
 #include "sim/runners/plugins.h"
 
@@ -180,7 +181,11 @@ std::string RunnerHost::simulated_answer_to(const CommandWords& question) const 
   Scenario scenario = scenario_of(
       {.command = question, .directory = options_.scenario.data.directory(), .has_stalls = false},
       options_.scenario);
-  set_field(scenario, "options.exec.time_limit_ms=10000");
+  constexpr int kLimitMs = 10'000;
+  const int own = option_value(scenario, {"step_limit_ms"});
+  set_field(scenario, fmt::format("options.exec.time_limit_ms={}", kLimitMs));
+  set_field(scenario,
+            fmt::format("options.step_limit_ms={}", own > 0 ? std::min(own, kLimitMs) : kLimitMs));
   return observe_run(scenario, /*seed=*/1, nullptr).printed();
 }
 

@@ -165,7 +165,7 @@ print(sent)""")
             ("--seeds 0 true", "empty range"),
             ("--seed 1 --seeds 2 true", "choose one"),
             ("--record r true", "for a hunt"),
-            ("--seeds 1 --record absent/r true", "absent/r"),
+            ("--seeds 1 --record /dev/null/r true", "/dev/null"),
             ("--time-limit 99h true", "at most 23h"),
             ("--stdin absent true", "--stdin absent: No such file"),
             ("--replay absent", "absent"),

@@ -80,7 +80,6 @@ void add_repeat_commands(ExecReport& report, const ExecArguments& arguments,
 
 ExecReport exec_hunt(const ExecArguments& arguments, const Context& context) {
   const Scenario scenario = exec_scenario(arguments, context);
-  const InterruptGuard guard;
   Hunt hunt{.options = campaign_options(arguments.hunt)};
   choose_seeds(arguments.hunt, hunt);
   FailureSearchOptions options = search_options_of(arguments, hunt.options);
@@ -92,6 +91,7 @@ ExecReport exec_hunt(const ExecArguments& arguments, const Context& context) {
   const PlainTests tests = tests_of_plain_command(scenario);
   options.tests = tests.results.tests_that_ran();
   options.prints_ids = tests.runner != nullptr && tests.runner->prints_ids;
+  const InterruptGuard guard;
   CodeCoverage coverage(arguments.hunt.coverage, {scenario});
   options.coverage = coverage.start();
   ExecReport report{search_for_failure(scenario, options, context.driver(arguments.quiet))};
