@@ -45,7 +45,7 @@ def test_x(x):
 def test_order(): assert list({'a', 'b'}) == ['a', 'b']
 """)
         done = self.exec("--suite", "--seeds", "6", "--no-shrink", "pytest", code=1)
-        self.assertRegex(done.stdout, r"(?s)test_order.* 18 seeds: 1 flaky, 2 passed")
+        self.assertRegex(done.stdout, r"(?s)test_order.* 18 seeds: 1 flaky, 1 disturbed")
         self.assertNotIn("starts anew", done.stderr)
 
     def test_a_snapshot_changes_no_result(self):
