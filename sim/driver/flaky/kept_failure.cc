@@ -19,7 +19,7 @@ constexpr uint64_t kFailuresToExpect = 8;
 // The estimate of that frequency rests on as few as one failure, which may have come early.
 constexpr uint64_t kFewestSeedsPerFailure = 10;
 constexpr uint64_t kMostSeedsPerFailure = 200;
-// So many failures of another kind are shrunk.
+// The hunt ends after it has shrunk this number of failures of another kind.
 constexpr int kMaxOtherFailures = 4;
 
 // Earlier releases did not store the kind, but a short stall has always meant a race.

@@ -17,9 +17,9 @@ namespace {
 
 using runners::TestEnd;
 
-// A batch gets at least one of so many seeds.
+// A batch runs with at least the number of seeds divided by this constant.
 constexpr uint64_t kShareOfSeeds = 5;
-// It gets further ones within one of so many parts of the time that its tests have taken alone.
+// A batch gets further seeds within the time that its tests took alone, divided by this constant.
 constexpr int64_t kShareOfTime = 12;
 // The tests of a small suite take little time alone, which would leave few orders to try.
 constexpr Duration kTimeForOrdersOfSeed = std::chrono::milliseconds(100);

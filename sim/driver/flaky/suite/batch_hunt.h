@@ -20,7 +20,7 @@ namespace seedbed {
 // Each function blocks, and forks.
 class BatchHunt {
  public:
-  // `records` has the tests of all shards, of which only the shard's own are reported.
+  // `records` has the tests of all shards. Only those of this shard are reported.
   BatchHunt(const SuitePlan& plan, const DriverContext& context, ProgressDisplay& progress,
             std::vector<TestRecord>& records);
 

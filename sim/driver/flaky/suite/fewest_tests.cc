@@ -17,9 +17,9 @@ using runners::TestEnd;
 // The seeds that each half of a set gets. Without stalls, only random numbers and orders vary.
 constexpr int kAttemptsWithoutStalls = 6;
 constexpr int kAttemptsWithStalls = 100;
-// The removal of a smaller part gets this share of them.
+// The removal of a smaller part gets that number of seeds divided by this constant.
 constexpr int kShareOfPart = 4;
-// Chance is taken to be excluded once so many seeds in a row agree.
+// The search accepts a result as more than chance once this number of seeds has shown it.
 constexpr int kConfirmations = 3;
 
 TestNumbers without_test(TestNumbers tests, size_t test) {

@@ -45,7 +45,7 @@ constexpr size_t kEnoughFailures = 10;
 constexpr int kWeightOfSequentialTest = 8;
 // Fewer tests do not repay another start of their first seed.
 constexpr size_t kMinTestsOfFirstJob = 32;
-// The runs of whole batches get one of so many parts of --time.
+// The runs of whole batches get --time divided by this constant.
 constexpr int kPartsOfTime = 5;
 
 std::string real_time_text(Duration time) {
