@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cctype>
+#include <cstdlib>
 #include <map>
 
 #include "sim/child/variables.h"
@@ -12,6 +13,7 @@
 #include "sim/core/strings.h"
 #include "sim/guest/code/runtime_files.h"
 #include "sim/runners/runner_table.h"
+#include "sim/runners/side_by_side.h"
 #include "sim/runners/suite_host.h"
 
 namespace seedbed::runners {
@@ -161,13 +163,29 @@ std::vector<TestBinary> build_go_tests(const SuiteRequest& request) {
   return binaries;
 }
 
+// The value of -p; 0 for the default, which is the number of processors.
+size_t go_packages_at_once(const SuiteRequest& request) {
+  const std::string defaults = request.host->build(
+      joined_words({request.launcher, {request.command.front(), "env", "GOFLAGS"}}));
+  const auto own_end = std::ranges::find(request.command, "-args");
+  CommandWords words =
+      joined_words({split_words(defaults, " \n"), {request.command.begin(), own_end}});
+  for (std::string& word : words) {
+    if (word.starts_with("--")) word.erase(0, 1);
+  }
+  return std::strtoul(take_option(words, "-p").value_or("0").c_str(), nullptr, 10);
+}
+
 std::vector<SuiteTest> list_go_tests(const SuiteRequest& request) {
   const bool builds = is_go_tool(request);
   std::vector<SuiteTest> tests;
-  for (const TestBinary& binary :
-       builds ? build_go_tests(request) : std::vector{binary_of(request)})
+  const std::vector<TestBinary> binaries =
+      builds ? build_go_tests(request) : std::vector{binary_of(request)};
+  for (const TestBinary& binary : binaries)
     std::ranges::move(tests_of_go_binary(binary, request), std::back_inserter(tests));
   for (SuiteTest& test : tests) test.is_built = builds;
+  if (binaries.size() > 1)
+    put_in_outer_batch(tests, go_packages_at_once(request), request.directory);
   return tests;
 }
 
@@ -186,14 +204,20 @@ SuiteTest watch_go_tests(const SuiteRequest& request) {
 // Subtests have a slash in their names, and count with their test.
 TestResults read_go_results(const RunnerOutput& output) {
   const bool has_marks = output.printed.find(kMarkOfGo) != std::string_view::npos;
-  const RE2 line(
-      std::string(has_marks ? 1 : 0, kMarkOfGo) + R"(--- (PASS|FAIL|SKIP): ([^\s/]+) \()",
-      RE2::Latin1);
+  const RE2 line(fmt::format(R"({}--- (PASS|FAIL|SKIP): ([^\s/]+) \(|\n{}(.+))",
+                             std::string(has_marks ? 1 : 0, kMarkOfGo), kHeadingOfCall),
+                 RE2::Latin1);
   TestResults results{.is_known = true};
   re2::StringPiece rest(output.printed.data(), output.printed.size());
-  for (std::string word, name; RE2::FindAndConsume(&rest, line, &word, &name);) {
+  std::string package;  // empty unless several packages have run side by side
+  for (std::string word, name, heading; RE2::FindAndConsume(&rest, line, &word, &name, &heading);) {
+    if (!heading.empty()) {
+      package = heading;
+      continue;
+    }
     const TestEnd other = word == "FAIL" ? TestEnd::kFailed : TestEnd::kSkipped;
-    results.tests.push_back({name, word == "PASS" ? TestEnd::kPassed : other});
+    results.tests.push_back({package.empty() ? name : id_in_outer_batch(package, name),
+                             word == "PASS" ? TestEnd::kPassed : other});
   }
   // A command may run only benchmarks.
   const RE2 benchmark(R"((?m)^(Benchmark[^\s/-]*)\S*\s+\d+\s+[\d.]+ ns/op)", RE2::Latin1);

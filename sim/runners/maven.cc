@@ -25,13 +25,16 @@ std::vector<SuiteTest> list_maven_tests(const SuiteRequest& request) {
   const std::string options =
       fmt::format("JAVA_TOOL_OPTIONS={0}{1}\"-javaagent:{2}/recorder.jar={2}\"", others,
                   others.empty() ? "" : " ", folder.string());
+  // Without a JVM of its own, Surefire would run the tests natively.
+  CommandWords command = request.command;
+  const std::string forks = take_option(command, "-DforkCount").value_or("0");
   // No test runs in this build, so it has no coverage either.
-  request.host->build(
-      joined_words({with_variables(request.launcher, {options}),
-                    request.command,
-                    {"--batch-mode", "-DforkCount=1", "-Dsurefire.useModulePath=false",
-                     "-Dfailsafe.useModulePath=false", "-DfailIfNoTests=false",
-                     "-Dsurefire.failIfNoSpecifiedTests=false", "-Djacoco.skip=true"}}));
+  request.host->build(joined_words(
+      {with_variables(request.launcher, {options}),
+       command,
+       {"--batch-mode", "-DforkCount=" + (forks == "0" ? "1" : forks),
+        "-Dsurefire.useModulePath=false", "-Dfailsafe.useModulePath=false", "-DfailIfNoTests=false",
+        "-Dsurefire.failIfNoSpecifiedTests=false", "-Djacoco.skip=true"}}));
   std::vector<TestBinary> jvms = recorder->calls();
   if (jvms.empty()) {
     throw ConfigError(

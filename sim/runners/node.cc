@@ -1,5 +1,7 @@
 // `node --test`, and the scripts of npm. See "Test runner execution model" and "Custom reporters"
 // in the documentation of node:test.
+#include <re2/re2.h>
+
 #include <algorithm>
 #include <fstream>
 #include <map>
@@ -19,16 +21,20 @@ bool is_node_test(const SuiteRequest& request) {
     if (runs_package({.command = {words[0]}, .directory = request.directory}, manager)) return true;
   }
   const bool has_flag = std::ranges::count(words, "--test") > 0;
+  const bool has_script =
+      words.size() > 1 && (words[1] == "test" || words[1] == "t" || words[1] == "run");
   std::string line;
   std::getline(std::ifstream(program_of(request)), line);
-  if (line.starts_with("#!") && line.ends_with("node")) {
-    return has_flag ||
-           (words.size() > 1 && (words[1] == "test" || words[1] == "t" || words[1] == "run"));
-  }
+  if (line.starts_with("#!") && line.ends_with("node")) return has_flag || has_script;
+  const auto version = [&] {
+    return answer_to_version({request.launcher, {words[0]}, request.directory, request.host});
+  };
+  // A package manager may hide behind a shell script, as Yarn does. It answers with a bare number.
+  if (has_script && exists(request.directory / "package.json") &&
+      RE2::FullMatch(version(), RE2(R"(\d+\.\d+\.\d+\S*\s*)", RE2::Latin1)))
+    return true;
   // Node.js answers "v20.11.0", also behind a version manager. Cargo has such a flag too.
-  return has_flag &&
-         answer_to_version({request.launcher, {words[0]}, request.directory, request.host})
-             .starts_with('v');
+  return has_flag && version().starts_with('v');
 }
 
 // The call is that of one file. node:test knows its tests only while it runs them, so the listing

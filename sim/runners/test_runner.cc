@@ -47,19 +47,40 @@ SuiteTest whole_batch(const TestBatch& batch, const TestOrder& order) {
   return all;
 }
 
+std::string id_in_outer_batch(std::string_view batch, std::string_view id) {
+  return std::string(batch) + ' ' + std::string(id);
+}
+
+TestEnd end_in_batch(const SuiteTest& test, const TestResults& results) {
+  return std::max(results.end_of(test.id_in_batch),
+                  results.end_of(id_in_outer_batch(test.batch->name, test.id_in_batch)));
+}
+
+const TestBatch* common_batch(const SuiteTest& test, const std::vector<SuiteTest>& others) {
+  for (const auto batch : {&SuiteTest::batch, &SuiteTest::outer_batch}) {
+    const auto is_member = [&](const SuiteTest& other) { return other.*batch == test.*batch; };
+    if (std::ranges::all_of(others, is_member)) return (test.*batch).get();
+  }
+  return nullptr;
+}
+
 SuiteTest together_with(const SuiteTest& test, std::vector<SuiteTest> others,
                         const TestOrder& order) {
-  CHECK(test.batch != nullptr && !test.is_together);
+  const TestBatch* const batch = common_batch(test, others);
+  CHECK(batch != nullptr && !test.is_together);
+  const auto id_of = [&](const SuiteTest& one) {
+    return batch == one.batch.get() ? one.id_in_batch
+                                    : id_in_outer_batch(one.batch->name, one.id_in_batch);
+  };
   SuiteTest together = test;
   together.id.clear();
   for (const SuiteTest& other : others) {
-    CHECK(other.batch == test.batch);
     together.others.push_back({other.group, other.name});
-    together.id += other.id_in_batch + '\n';
+    together.id += id_of(other) + '\n';
   }
-  together.id += test.id_in_batch;
+  together.id += id_of(test);
   others.push_back(test);
-  const SuiteTest call = test.batch->call(others, order);
+  const SuiteTest call = batch->call(others, order);
   together.command = call.command;
   together.directory = call.directory;
   together.runner = call.runner;

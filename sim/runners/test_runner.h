@@ -48,6 +48,8 @@ struct SuiteTest {
   bool is_built = false;  // by the suite's command, so that its binary ages with each edit
   std::shared_ptr<const TestBatch> batch = {};  // null if it never runs with others
   std::string id_in_batch = {};                 // among the results of the batch
+  // Runs its batch beside other batches; null as a rule. See side_by_side.h.
+  std::shared_ptr<const TestBatch> outer_batch = {};
 
   // Set by together_with():
   bool is_together = false;
@@ -125,7 +127,13 @@ const TestRunner* runner_of(const SuiteRequest& request);
 void put_in_batch(std::vector<SuiteTest>& tests, TestBatch batch);
 // Runs all tests of the batch.
 SuiteTest whole_batch(const TestBatch& batch, const TestOrder& order);
-// Runs `test` together with `others` of its batch, and keeps its name.
+// The name of a test among the results of an outer batch. `batch` is the name of its own batch.
+std::string id_in_outer_batch(std::string_view batch, std::string_view id);
+// How `test` has ended in a run of its batch or of its outer batch.
+TestEnd end_in_batch(const SuiteTest& test, const TestResults& results);
+// The smallest batch that has `test` and all `others`; null if there is none.
+const TestBatch* common_batch(const SuiteTest& test, const std::vector<SuiteTest>& others);
+// Runs `test` together with `others` of a common batch, and keeps its name.
 SuiteTest together_with(const SuiteTest& test, std::vector<SuiteTest> others,
                         const TestOrder& order);
 

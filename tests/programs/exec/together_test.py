@@ -18,6 +18,16 @@ func TestOne(t *testing.T) {}
 func TestAddsName(t *testing.T) { names["ada"] = true }
 func TestTwo(t *testing.T) {}
 """
+PORT = """package port
+import ("net"; "testing"; "time")
+func TestOther(t *testing.T) {}
+func TestListens(t *testing.T) {
+    listener, err := net.Listen("tcp", "127.0.0.1:8080")
+    if err != nil { t.Fatal(err) }
+    time.Sleep(time.Second)
+    listener.Close()
+}
+"""
 
 
 class TogetherCase(SuiteCase):
@@ -27,6 +37,11 @@ class TogetherCase(SuiteCase):
 
     def failing_sets(self, tests):
         return [{name, *self.partners(test)} for name, test in tests.items() if test["failures"]]
+
+    def expect_plain_hunts(self, command, with_test, without_test):
+        self.exec("--seeds", "1", *command, *with_test)
+        self.assertIn("no test ran",
+                      self.exec("--seeds", "1", *command, *without_test, code=2).stderr)
 
     def needs(self, test):
         return [other["name"] for other in test["needs"]]
@@ -87,6 +102,18 @@ func TestFinds(t *testing.T) { if !names["ada"] { t.Fail() } }""")
         for flags, status, code in (([], "passed", 0), (["-shuffle=on"], "flaky", 1)):
             test = self.suite(*words, *flags, code=code)["TestFinds"]
             self.assertEqual((test["status"], self.needs(test)), (status, ["TestAddsName"]))
+
+    def test_packages_meet_in_a_port_unless_they_run_one_after_another(self):
+        for package in ("a", "b"):
+            (self.folder / package).mkdir()
+            self.write(f"{package}/port_test.go", PORT)
+        words = ("--seeds", "1", "--record", "kept", *self.GO)
+        self.exec("--suite", *words, "-p", "1", "./...")
+        self.assertRegex(self.exec("--suite", *words, "./...", code=1).stdout,
+                         "TestListens: fails together with .*TestListens")
+        self.assertIn("is back", self.call(SEEDBED, "regress", "kept", code=1).stdout)
+        self.write("b/port_test.go", PORT.replace(":8080", ":0"))
+        self.assertIn("stays fixed", self.call(SEEDBED, "regress", "kept", "--nearby", "2").stdout)
 
     def test_a_crash_that_names_no_test_is_shrunk_too(self):
         self.write("shop_test.go", NAMES.replace('"testing"', '("os"; "testing")') + """
@@ -171,8 +198,7 @@ class CTestSuite(TogetherCase):
 
     def test_a_hunt_without_any_test_is_no_pass(self):
         self.define("add_test(a true)")
-        self.exec("--seeds", "1", "ctest", "-R", "a")
-        self.assertIn("no test ran", self.exec("--seeds", "1", "ctest", "-R", "b", code=2).stderr)
+        self.expect_plain_hunts(["ctest", "-R"], ["a"], ["b"])
 
 
 @unittest.skipUnless(os.path.exists("/usr/include/gtest/gtest.h"), "needs GoogleTest")
@@ -228,6 +254,14 @@ class NodeTogether(TogetherCase):
         self.assertEqual(self.statuses("--no-shrink", "node", "--test", code=1),
                          {"orders > adds up": "passed", "mail": "always_fails"})
 
+    @unittest.skipUnless(shutil.which("yarn"), "needs Yarn")
+    def test_yarn(self):
+        self.write("package.json", '{"scripts": {"test": "node --test"}}')
+        self.write("a.test.js", """const { describe, it } = require("node:test");
+            const assert = require("node:assert");""" + self.BODY)
+        self.call("yarn", "install")
+        self.expect_results("yarn", "test")
+
     def test_another_runner_gets_a_true_message(self):
         self.write("package.json", '{"scripts": {"test": "false"}}')
         self.assertIn("has failed outside of the simulation",
@@ -262,10 +296,13 @@ class RustTogether(TogetherCase):
 
     def test_cargo(self):
         self.expect_results("cargo", "test", "--", "--test-threads=1")
+        self.expect_plain_hunts(["cargo", "test", "--lib"], ["b_other"], ["typo"])
 
     @unittest.skipUnless(shutil.which("cargo-nextest"), "needs cargo-nextest")
     def test_nextest(self):
         self.expect_results("cargo", "nextest", "run", "-j1", "--no-fail-fast", "--lib")
+        self.expect_plain_hunts(["cargo", "nextest", "run", "--lib", "--no-tests=pass"],
+                                ["b_other"], ["typo"])
 
 
 class JavaTogether(TogetherCase):
@@ -282,8 +319,19 @@ class JavaTogether(TogetherCase):
         self.assertEqual((sorted(tests), self.needs(tests["b"]), self.partners(tests["c"])),
                          (["a", "b", "c"], ["a"], ["a"]))
 
-    @unittest.skipUnless(shutil.which("gradle"), "needs Gradle")
-    def test_gradle(self):
+    def expect_meeting_in_a_port(self, annotation, *command):
+        for name in "AB":
+            self.write(f"{name}Test.java", f"""public class {name}Test {{
+              @{annotation} public void listen{name}() throws Exception {{
+                try (java.net.ServerSocket socket = new java.net.ServerSocket(8080)) {{
+                  Thread.sleep(5000);
+                }}
+              }}
+            }}""")
+        tests = self.suite("--seeds", "1", "--no-shrink", *command, code=1)
+        self.assertEqual(self.failing_sets(tests), [{"listenA", "listenB"}])
+
+    def write_gradle_build(self):
         self.write("settings.gradle", "")
         self.write("build.gradle", """plugins { id 'java' }
             repositories { mavenCentral() }
@@ -292,22 +340,46 @@ class JavaTogether(TogetherCase):
               testImplementation 'org.junit.jupiter:junit-jupiter:5.11.4'
               testRuntimeOnly 'org.junit.platform:junit-platform-launcher'
             }
-            test { useJUnitPlatform { excludeTags 'slow' } }""")
-        self.expect_results("gradle", "test", "--tests", "Shop*")
+            test { useJUnitPlatform { excludeTags 'slow' }; maxParallelForks = 2 }""")
 
-    @unittest.skipUnless(shutil.which("mvn"), "needs Maven")
-    def test_maven(self):
-        self.write("pom.xml", """<project><modelVersion>4.0.0</modelVersion>
+    def write_pom(self, group, artifact, version):
+        self.write("pom.xml", f"""<project><modelVersion>4.0.0</modelVersion>
             <groupId>a</groupId><artifactId>a</artifactId><version>1</version>
             <properties><maven.compiler.source>8</maven.compiler.source>
               <maven.compiler.target>8</maven.compiler.target></properties>
-            <dependencies><dependency><groupId>org.junit.jupiter</groupId>
-              <artifactId>junit-jupiter</artifactId><version>5.11.4</version></dependency>
+            <dependencies><dependency><groupId>{group}</groupId>
+              <artifactId>{artifact}</artifactId><version>{version}</version></dependency>
             </dependencies>
             <build><testSourceDirectory>.</testSourceDirectory><plugins><plugin>
               <artifactId>maven-surefire-plugin</artifactId><version>3.5.2</version>
             </plugin></plugins></build></project>""")
+
+    @unittest.skipUnless(shutil.which("gradle"), "needs Gradle")
+    def test_gradle(self):
+        self.write_gradle_build()
+        self.expect_results("gradle", "test", "--tests", "Shop*")
+
+    @unittest.skipUnless(shutil.which("gradle"), "needs Gradle")
+    def test_forks_of_gradle(self):
+        self.write_gradle_build()
+        self.expect_meeting_in_a_port("org.junit.jupiter.api.Test", "gradle", "test",
+                                      "--max-workers=2")
+
+    @unittest.skipUnless(shutil.which("mvn"), "needs Maven")
+    def test_maven(self):
+        self.write_pom("org.junit.jupiter", "junit-jupiter", "5.11.4")
         self.expect_results("mvn", "-q", "test", "-DexcludedGroups=slow")
+        repository = os.path.expanduser("~/.m2/repository")
+        self.expect_plain_hunts(["--set", "options.supervision.stall_percent=0", "mvn", "-o",
+                                 f"-Dmaven.repo.local={repository}", "surefire:test"],
+                                ["-Dtest=ShopTest#a"], ["-Dgroups=typo"])
+
+    @unittest.skipUnless(shutil.which("mvn"), "needs Maven")
+    def test_threads_and_forks_of_surefire(self):
+        self.write_pom("junit", "junit", "4.13.2")
+        for flags in (["-Dparallel=classes", "-DthreadCount=2"], ["-DforkCount=2"]):
+            self.expect_meeting_in_a_port("org.junit.Test", "mvn", "-q", "test", *flags)
+        self.suite("--seeds", "1", "mvn", "-q", "test", code=0)
 
 
 if __name__ == "__main__":

@@ -69,22 +69,28 @@ runners::SuiteTest BatchHunt::call_of(const Batch& batch, const BatchRun& run) c
                        {batch.members.begin() + 1, batch.members.end()}, run);
 }
 
-void BatchHunt::run_seeds(std::optional<Duration> time) {
+void BatchHunt::form_batches() {
   std::map<const runners::TestBatch*, size_t> positions;
   for (size_t i = 0; i < records_.size(); ++i) {
     const TestRecord& record = records_[i];
-    if (record.test.batch == nullptr || record.test.is_skipped) continue;
-    const auto [position, is_new] = positions.try_emplace(record.test.batch.get(), batches_.size());
-    if (is_new) batches_.push_back({record.test.batch});
-    Batch& batch = batches_[position->second];
-    const bool is_left_out = record.gap || record.unfinished;
-    batch.is_whole &= !is_left_out;
-    if (!is_left_out) batch.members.push_back(i);
+    for (const auto& tests : {record.test.batch, record.test.outer_batch}) {
+      if (tests == nullptr || record.test.is_skipped) continue;
+      const auto [position, is_new] = positions.try_emplace(tests.get(), batches_.size());
+      if (is_new) batches_.push_back({.tests = tests, .is_outer = tests != record.test.batch});
+      Batch& batch = batches_[position->second];
+      const bool is_left_out = record.gap || record.unfinished;
+      batch.is_whole &= !is_left_out;
+      if (!is_left_out) batch.members.push_back(i);
+    }
   }
   std::erase_if(batches_, [&](const Batch& batch) {
     return batch.members.size() < 2 ||
            std::ranges::none_of(batch.members, [&](size_t i) { return records_[i].is_of_shard; });
   });
+}
+
+void BatchHunt::run_seeds(std::optional<Duration> time) {
+  form_batches();
   if (batches_.empty()) return;
   if (plan_.shuffles && !batches_.front().tests->can_shuffle)
     context_.warn("--shuffle has no effect, because this test runner has only one order");
@@ -161,7 +167,10 @@ void BatchHunt::count(Batch& batch, const BatchRun& run, const BatchOutcome& out
   // The workers' messages come in any order.
   const auto is_earlier = [&](const BatchRun& known) { return run.order.seed < known.order.seed; };
   for (const size_t i : batch.members) {
-    const TestEnd end = ends[records_[i].test.id_in_batch];
+    const runners::SuiteTest& test = records_[i].test;
+    const TestEnd end =
+        std::max(ends[test.id_in_batch],
+                 ends[runners::id_in_outer_batch(test.batch->name, test.id_in_batch)]);
     records_[i].runs_together += end >= TestEnd::kPassed ? 1 : 0;
     records_[i].failures_together += end == TestEnd::kFailed ? 1 : 0;
     if (end == TestEnd::kPassed && (!batch.passes.contains(i) || is_earlier(batch.passes[i])))
@@ -185,7 +194,10 @@ void BatchHunt::note_gap(Batch& batch, const std::string& cause) {
 
 TestNumbers BatchHunt::compare_with_tests_alone() {
   std::vector<WorkerTask> tasks;
-  for (Batch& batch : batches_) add_searches(batch, tasks);
+  for (Batch& batch : batches_) {
+    if (batch.is_outer) leave_failures_to_own_batches(batch);
+    add_searches(batch, tasks);
+  }
   const Duration silence = plan_.search.hunt.run_timeout + plan_.search.shrink_time.length;
   run_tasks(tasks,
             {plan_.search.hunt.workers, silence, [&](size_t ended) {
@@ -214,6 +226,23 @@ FewestTests BatchHunt::unshrunk(const Batch& batch, size_t test, const BatchRun&
   return all;
 }
 
+// Null if the test is the only one of its batch.
+const BatchHunt::Batch* BatchHunt::own_batch_of(size_t test) const {
+  const auto found = std::ranges::find(batches_, records_[test].test.batch, &Batch::tests);
+  return found == batches_.end() ? nullptr : &*found;
+}
+
+// A search within a test's own batch takes less time. `outer` keeps what only its runs have shown.
+void BatchHunt::leave_failures_to_own_batches(Batch& outer) const {
+  for (const size_t test : outer.members) {
+    const Batch* const own = own_batch_of(test);
+    if (own == nullptr) continue;
+    if (own->passes.contains(test)) outer.passes.erase(test);
+    if (own->failures.contains(test)) outer.failures.erase(test);
+    if (own->nameless_failure) outer.nameless_failure.reset();
+  }
+}
+
 void BatchHunt::add_searches(Batch& batch, std::vector<WorkerTask>& tasks) {
   size_t victims = 0;
   for (const size_t i : batch.members) {
@@ -234,14 +263,14 @@ void BatchHunt::add_searches(Batch& batch, std::vector<WorkerTask>& tasks) {
     if (!record.failures.empty() && first.run.has_stalls && !batch.tests->varies && !plan_.shuffles)
       continue;
     if (record.failures.empty() && ++victims > kMaxExplainedFailures) {
-      add_failure(unshrunk(batch, i, first.run), first);
+      add_failure(batch, unshrunk(batch, i, first.run), first);
       records_[i].failures.back().is_explained = true;
       continue;
     }
     tasks.push_back(task_of_search(
         batch, first.run, [i](BatchSearch& search) { return search.find_culprits(i); },
-        [this, &first](const auto& found) {
-          if (found) add_failure(*found, first);
+        [this, &batch, &first](const auto& found) {
+          if (found) add_failure(batch, *found, first);
         },
         record.failures.empty() ? std::optional(unshrunk(batch, i, first.run)) : std::nullopt));
   }
@@ -252,7 +281,7 @@ void BatchHunt::add_searches(Batch& batch, std::vector<WorkerTask>& tasks) {
     if (!found || (first.report.is_limit && found->others.size() > 1))
       return note_gap(batch, first.report.message);
     if (!found->others.empty() || records_[found->test].failures.empty())
-      add_failure(*found, first);
+      add_failure(batch, *found, first);
   };
   tasks.push_back(task_of_search(
       batch, first.run,
@@ -276,14 +305,14 @@ WorkerTask BatchHunt::task_of_search(const Batch& batch, const BatchRun& run, Se
           [=] { take(if_lost); }};
 }
 
-void BatchHunt::add_failure(const FewestTests& found, const Failing& first) {
+void BatchHunt::add_failure(const Batch& batch, const FewestTests& found, const Failing& first) {
   const SeedReport& report = found.report ? *found.report : first.report;
   TestRecord& record = records_[found.test];
   runners::SuiteTest call = call_of_tests(records_, found.test, found.others, found.run);
   if (!found.report) {  // only the batch's own command is known to fail
-    const runners::SuiteTest whole =
-        call_of(*std::ranges::find(batches_, record.test.batch, &Batch::tests), found.run);
+    const runners::SuiteTest whole = call_of(batch, found.run);
     call.command = whole.command;
+    call.directory = whole.directory;
     call.id = whole.id;
   }
   if (found.others.empty()) {

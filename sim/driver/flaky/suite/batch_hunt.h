@@ -42,6 +42,7 @@ class BatchHunt {
 
   struct Batch {
     std::shared_ptr<const runners::TestBatch> tests;
+    bool is_outer = false;  // it runs other batches side by side
     TestNumbers members = {};
     bool is_whole = true;  // false: some tests are left out, because Seedbed cannot run them
     std::map<size_t, BatchRun> passes = {};  // the first of each test
@@ -50,6 +51,7 @@ class BatchHunt {
     bool is_reported = false;  // as one that could not be judged
   };
 
+  void form_batches();
   BatchRun run_numbered(uint64_t number) const;
   // Those with stalls that each batch gets, whatever they cost, unless there is a limit of time.
   uint64_t certain_runs() const;
@@ -58,11 +60,13 @@ class BatchHunt {
                            std::optional<Duration> time);
   void count(Batch& batch, const BatchRun& run, const BatchOutcome& outcome);
   void note_gap(Batch& batch, const std::string& cause);
+  const Batch* own_batch_of(size_t test) const;
+  void leave_failures_to_own_batches(Batch& outer) const;
   void add_searches(Batch& batch, std::vector<WorkerTask>& tasks);
   static FewestTests unshrunk(const Batch& batch, size_t test, const BatchRun& run);
   WorkerTask task_of_search(const Batch& batch, const BatchRun& run, Search search,
                             const Take& take, const std::optional<FewestTests>& if_lost) const;
-  void add_failure(const FewestTests& found, const Failing& first);
+  void add_failure(const Batch& batch, const FewestTests& found, const Failing& first);
   void apply_needs(const Batch& batch, const FewestTests& found);
 
   const SuitePlan& plan_;

@@ -128,7 +128,7 @@ std::optional<FewestTests> BatchSearch::find_culprits(size_t victim) {
   const TestRecord& record = records_[victim];
   fixed_ = victim;
   goal_ = [&](const BatchOutcome& outcome) {
-    return outcome.results.end_of(record.test.id_in_batch) == TestEnd::kFailed;
+    return end_in_batch(record.test, outcome.results) == TestEnd::kFailed;
   };
   TestNumbers others = without_test(members_, victim);
   const BatchRun found = best_.run;
@@ -161,7 +161,7 @@ std::optional<FewestTests> BatchSearch::find_needs(size_t test) {
   const TestRecord& record = records_[test];
   fixed_ = test;
   goal_ = [&](const BatchOutcome& outcome) {
-    return outcome.results.end_of(record.test.id_in_batch) == TestEnd::kPassed;
+    return end_in_batch(record.test, outcome.results) == TestEnd::kPassed;
   };
   // Stalls or random numbers may have failed its few seeds alone.
   runners::SuiteTest alone = record.test;

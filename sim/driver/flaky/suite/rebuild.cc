@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
 #include "sim/child/command.h"
 #include "sim/child/quoted_word.h"
@@ -87,7 +88,20 @@ const SuiteTest& built_test(const runners::TestName& wanted, const std::vector<S
                   wanted.name == build.test() ? "test" : "together"));
 }
 
-SuiteTest build_again(const explore::TestBuild& build, const Scenario& scenario,
+struct BuiltCall {
+  SuiteTest call;
+  std::set<std::string> binaries;  // of its tests
+};
+
+// Only `env` and its assignments precede the absolute path of the binary.
+std::string binary_of_test(const SuiteTest& test) {
+  const auto binary = std::ranges::find_if(
+      test.command, [](const std::string& word) { return word.starts_with('/'); });
+  if (binary == test.command.end()) throw ConfigError("the command of origin.build builds no test");
+  return *binary;
+}
+
+BuiltCall build_again(const explore::TestBuild& build, const Scenario& scenario,
                       const std::filesystem::path& folder) {
   if (build.word().empty()) throw ConfigError("origin.build has no command");
   const WorkingDirectory within(std::filesystem::path(".") / scenario.data.directory() /
@@ -98,15 +112,18 @@ SuiteTest build_again(const explore::TestBuild& build, const Scenario& scenario,
   const runners::SuiteRequest request = host.request_for(command, std::filesystem::current_path());
   const std::vector<SuiteTest> tests = test_runner_for(request, build.runner()).list(request);
   const SuiteTest& test = built_test({build.group(), build.test()}, tests, build);
-  if (!build.has_together()) return test;
+  std::set<std::string> binaries{binary_of_test(test)};
+  if (!build.has_together()) return {test, binaries};
   std::vector<SuiteTest> others;
   for (const auto& other : build.together().other()) {
     others.push_back(built_test({other.group(), other.name()}, tests, build));
-    if (others.back().batch != test.batch)
+    binaries.insert(binary_of_test(others.back()));
+    if (common_batch(test, others) == nullptr)
       throw ConfigError(fmt::format("{} no longer runs together with {}", other.name(), test.name));
   }
   if (test.batch == nullptr) throw ConfigError(test.name + " no longer runs together with others");
-  return together_with(test, others, {build.together().order_seed(), build.together().shuffles()});
+  const runners::TestOrder order{build.together().order_seed(), build.together().shuffles()};
+  return {together_with(test, others, order), binaries};
 }
 
 // Removes the old binary, which says nothing about the present code. Returns its digest.
@@ -163,17 +180,15 @@ Rebuilt rebuild_test(Reproducer& reproducer) {
   if (build == nullptr)
     return has_variables_of_cargo(data) ? Rebuilt::kUnknownCommand : Rebuilt::kNothing;
   const std::filesystem::path folder = make_scratch_folder();
-  const SuiteTest test = build_again(*build, reproducer.scenario, folder);
+  const auto [test, binaries] = build_again(*build, reproducer.scenario, folder);
   const auto now = std::make_shared<explore::TestBuild>(*build);
   now->set_folder(folder);
   build = now;
   data.set_command(without_placeholders(line_of_words(test.command)));
   set_fields(reproducer.scenario, settings_of(test));
-  // Only `env` and its assignments precede the absolute path of the binary.
-  const auto binary = std::ranges::find_if(
-      test.command, [](const std::string& word) { return word.starts_with('/'); });
-  if (binary == test.command.end()) throw ConfigError("the command of origin.build builds no test");
-  const bool is_same = take_binary_from(reproducer.manifest, *binary) == digest_of_file(*binary);
+  bool is_same = true;
+  for (const std::string& binary : binaries)
+    is_same &= take_binary_from(reproducer.manifest, binary) == digest_of_file(binary);
   return is_same ? Rebuilt::kSameBinary : Rebuilt::kOtherBinary;
 }
 

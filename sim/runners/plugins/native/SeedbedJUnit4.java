@@ -1,4 +1,6 @@
+import java.lang.reflect.Constructor;
 import java.lang.reflect.Modifier;
+import java.lang.reflect.Proxy;
 import java.nio.file.Paths;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -15,6 +17,7 @@ import java.util.Set;
 import junit.framework.TestCase;
 import org.junit.Test;
 import org.junit.experimental.categories.Category;
+import org.junit.runner.Computer;
 import org.junit.runner.Description;
 import org.junit.runner.JUnitCore;
 import org.junit.runner.Request;
@@ -26,16 +29,20 @@ import org.junit.runner.notification.RunListener;
 
 /** Discovers and runs the tests of JUnit 4. Under Maven, Surefire says which of them count. */
 final class SeedbedJUnit4 extends SeedbedSuite<SeedbedJUnit4.Case> {
-  /** A test, and the runner of the class in which it was found. */
+  /** A test, and the class in which it was found, with its runner. */
   static final class Case {
+    private final Class<?> type;
     private final Runner runner;
     private final Description description;
 
-    Case(Runner runner, Description description) {
+    Case(Class<?> type, Runner runner, Description description) {
+      this.type = type;
       this.runner = runner;
       this.description = description;
     }
   }
+
+  private static final String PARALLEL_BUILDER = "junitcore.pc.ParallelComputerBuilder";
 
   private Filter categories; // null under Gradle
 
@@ -61,7 +68,7 @@ final class SeedbedJUnit4 extends SeedbedSuite<SeedbedJUnit4.Case> {
           : (Boolean) checker.getClass().getMethod("accept", Class.class).invoke(checker, type);
       if (isTest) {
         Runner runner = Request.aClass(type).getRunner();
-        addTests(runner, runner.getDescription());
+        addTests(type, runner, runner.getDescription());
       }
     }
   }
@@ -83,13 +90,13 @@ final class SeedbedJUnit4 extends SeedbedSuite<SeedbedJUnit4.Case> {
         .newInstance(ClassLoader.getSystemClassLoader());
   }
 
-  private void addTests(Runner runner, Description node) throws Exception {
+  private void addTests(Class<?> type, Runner runner, Description node) throws Exception {
     for (Description child : node.getChildren()) {
-      addTests(runner, child);
+      addTests(type, runner, child);
     }
     if (node.isTest() && isInCategories(node)) {
       String name = node.getMethodName() == null ? "(all tests)" : node.getMethodName();
-      add(node.getClassName(), name, name, new Case(runner, node));
+      add(node.getClassName(), name, name, new Case(type, runner, node));
     }
   }
 
@@ -116,25 +123,63 @@ final class SeedbedJUnit4 extends SeedbedSuite<SeedbedJUnit4.Case> {
 
   @Override
   boolean varies() {
-    return false;
+    return !setting("parallel").matches("(?i)|none");
   }
 
   @Override
-  void execute(Map<String, Case> chosen, long seed) {
+  String warning() {
+    return !varies() || hasParallelBuilder()
+        ? ""
+        : "--suite applies `parallel` of Surefire only from its version 2.17 on, and with JUnit 4.7";
+  }
+
+  private static boolean hasParallelBuilder() {
+    try {
+      surefireClass(PARALLEL_BUILDER);
+      return true;
+    } catch (ClassNotFoundException absent) {
+      return false;
+    }
+  }
+
+  /** Surefire's own scheduler, which knows its numbers of threads and `@NotThreadSafe`. */
+  private Computer parallelComputer() throws ReflectiveOperationException {
+    Object parameters =
+        surefireClass("junitcore.JUnitCoreParameters").getConstructors()[0].newInstance(settings());
+    Constructor<?> builder = surefireClass(PARALLEL_BUILDER).getConstructors()[0];
+    Object silentLog = Proxy.newProxyInstance(ClassLoader.getSystemClassLoader(),
+        new Class<?>[] {builder.getParameterTypes()[0]},
+        (log, method, arguments) -> method.getReturnType() == boolean.class ? false : null);
+    return (Computer) builder.getDeclaringClass()
+        .getMethod("buildComputer")
+        .invoke(builder.newInstance(silentLog, parameters));
+  }
+
+  @Override
+  void execute(Map<String, Case> chosen, long seed) throws ReflectiveOperationException {
+    if (chosen.size() > 1 && varies() && hasParallelBuilder()) {
+      Map<Description, String> ids = new HashMap<>();
+      chosen.forEach((id, test) -> ids.put(test.description, id));
+      Class<?>[] types = chosen.values().stream().map(test -> test.type).distinct().toArray(Class<?>[]::new);
+      runRequest(Request.classes(parallelComputer(), types), ids, seed);
+      return;
+    }
     Map<Runner, Map<Description, String>> classes = new LinkedHashMap<>();
     chosen.forEach((id, test)
                        -> classes.computeIfAbsent(test.runner, key -> new HashMap<>())
                               .put(test.description, id));
-    classes.forEach((runner, ids) -> {
-      Request request = Request.runner(runner).filterWith(new Chosen(ids.keySet()));
-      if (seed != 0) {
-        request = request.sortWith(Comparator.comparingLong(
-            test -> new Random(spread(seed + test.getDisplayName().hashCode())).nextLong()));
-      }
-      JUnitCore core = new JUnitCore();
-      core.addListener(new Listener(ids));
-      core.run(request);
-    });
+    classes.forEach((runner, ids) -> runRequest(Request.runner(runner), ids, seed));
+  }
+
+  private void runRequest(Request all, Map<Description, String> ids, long seed) {
+    Request request = all.filterWith(new Chosen(ids.keySet()));
+    if (seed != 0) {
+      request = request.sortWith(Comparator.comparingLong(
+          test -> new Random(spread(seed + test.getDisplayName().hashCode())).nextLong()));
+    }
+    JUnitCore core = new JUnitCore();
+    core.addListener(new Listener(ids));
+    core.run(request);
   }
 
   private static final class Chosen extends Filter {
@@ -165,8 +210,12 @@ final class SeedbedJUnit4 extends SeedbedSuite<SeedbedJUnit4.Case> {
 
     /** A node that is no chosen test is a class around them, or a case that one has made. */
     private List<String> idsOf(Description node) {
-      return ids.containsKey(node) ? Collections.singletonList(ids.get(node))
-                                   : new ArrayList<>(ids.values());
+      if (ids.containsKey(node)) {
+        return Collections.singletonList(ids.get(node));
+      }
+      Map<Description, String> ofClass = new HashMap<>(ids);
+      ofClass.keySet().removeIf(test -> !test.getClassName().equals(node.getClassName()));
+      return new ArrayList<>((ofClass.isEmpty() ? ids : ofClass).values());
     }
 
     @Override

@@ -38,7 +38,8 @@ public final class SeedbedRecorder {
     // Surefire may start a JVM for each class, and each of those knows all classes.
     int module =
         (System.getProperty("user.dir") + SeedbedSuite.numbered(settings, "tc.")).hashCode();
-    if (new File(calls, "module" + module).createNewFile()) {
+    boolean isFork = "true".equals(settings.getProperty("preferTestsFromInStream"));
+    if (isFork || new File(calls, "module" + module).createNewFile()) {
       record(command, tail, settings, Files.createTempDirectory(Paths.get(calls), "call-"));
     }
     settings.keySet().removeIf(key -> key.toString().matches("tc\\.\\d+|forkTestSet"));

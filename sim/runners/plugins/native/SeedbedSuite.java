@@ -24,7 +24,8 @@ import java.util.regex.Pattern;
  * The plugin of `seedbed exec --suite` for JUnit. It runs inside the simulation, in the place of
  * Surefire or Gradle's worker, and with its settings. After the discovery it asks Seedbed for a
  * test, runs that one, and reports how it ended. If Seedbed names none, it reports the list of
- * tests. With SEEDBED_TEST_ORDER, it runs several tests, and reports the result of each.
+ * tests. With SEEDBED_TEST_ORDER, it runs several tests, and reports the result of each. With
+ * SEEDBED_TEST_FORK=I/N, it is one of N JVMs that take the classes in turn.
  *
  * @param <T> what the version of JUnit knows a test by
  */
@@ -49,6 +50,15 @@ abstract class SeedbedSuite<T> {
 
   /** True if JUnit's own settings may run the tests at once, or in a random order. */
   abstract boolean varies();
+
+  /** A sentence about a setting that the plugin cannot apply; empty as a rule. */
+  String warning() {
+    return "";
+  }
+
+  final Properties settings() {
+    return settings;
+  }
 
   /** The setting of Surefire with that name; empty if it has none. */
   final String setting(String name) {
@@ -130,6 +140,7 @@ abstract class SeedbedSuite<T> {
     applySettings(settingsFile);
     long seed = ORDER == null ? 0 : Long.parseUnsignedLong(ORDER);
     discover(classesInOrder(seed));
+    keepClassesOfFork();
     PrintStream output = System.out;
     report = new FileOutputStream(REPORT_FILE);
     while (!Files.exists(CHOICE_FILE)) {
@@ -174,6 +185,14 @@ abstract class SeedbedSuite<T> {
     return classes;
   }
 
+  private void keepClassesOfFork() {
+    String[] fork = System.getenv().getOrDefault("SEEDBED_TEST_FORK", "0/1").split("/");
+    Map<String, Integer> positions = new HashMap<>();
+    tests.keySet().forEach(id -> positions.putIfAbsent(outermost(id), positions.size()));
+    tests.keySet().removeIf(
+        id -> positions.get(outermost(id)) % Integer.parseInt(fork[1]) != Integer.parseInt(fork[0]));
+  }
+
   /** The first numbers of a Random hardly differ for seeds that are close. */
   static long spread(long seed) {
     return new SplittableRandom(seed).nextLong();
@@ -216,10 +235,9 @@ abstract class SeedbedSuite<T> {
       entries.add(json("group", parts[0], "name", parts[1], "id", id, "batch",
           forksForEachClass ? outermost(id) : ""));
     }
-    String warning = setting("parallel").matches("|none")
-        ? ""
-        : "--suite does not apply `parallel` of Surefire: it runs these tests one after another";
-    return "{\"tests\":[" + String.join(",", entries) + "],\"warning\":\"" + warning
+    return "{\"tests\":[" + String.join(",", entries)
+        + "],\"isFork\":" + setting("preferTestsFromInStream").equals("true")
+        + ",\"warning\":\"" + warning()
         + "\",\"varies\":" + (varies() || setting("runOrder").equals("random")) + "}";
   }
 
