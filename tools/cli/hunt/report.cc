@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <filesystem>
 #include <sstream>
+#include <tuple>
 
 #include "sim/core/join.h"
 #include "sim/driver/outcome.h"
@@ -414,8 +415,9 @@ std::string seeds_text(const Hunt& hunt) {
 
 namespace {
 
+// The order of `tally` depends on which worker has reported first, so names decide a tie.
 std::string rarest_first(Tally tally, size_t lines) {
-  std::ranges::stable_sort(tally, {}, &Tally::value_type::second);
+  std::ranges::sort(tally, {}, [](const auto& row) { return std::tie(row.second, row.first); });
   return list_text(tally_entries(tally), lines * (report_width() - 24));
 }
 
