@@ -130,7 +130,7 @@ final class SeedbedJUnit4 extends SeedbedSuite<SeedbedJUnit4.Case> {
   String warning() {
     return !varies() || hasParallelBuilder()
         ? ""
-        : "--suite applies `parallel` of Surefire only from its version 2.17 on, and with JUnit 4.7";
+        : "--suite applies `parallel` only from Surefire 2.17 and JUnit 4.7 on";
   }
 
   private static boolean hasParallelBuilder() {
@@ -160,7 +160,8 @@ final class SeedbedJUnit4 extends SeedbedSuite<SeedbedJUnit4.Case> {
     if (chosen.size() > 1 && varies() && hasParallelBuilder()) {
       Map<Description, String> ids = new HashMap<>();
       chosen.forEach((id, test) -> ids.put(test.description, id));
-      Class<?>[] types = chosen.values().stream().map(test -> test.type).distinct().toArray(Class<?>[]::new);
+      Class<?>[] types =
+          chosen.values().stream().map(test -> test.type).distinct().toArray(Class<?>[]::new);
       runRequest(Request.classes(parallelComputer(), types), ids, seed);
       return;
     }

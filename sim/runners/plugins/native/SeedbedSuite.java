@@ -189,8 +189,9 @@ abstract class SeedbedSuite<T> {
     String[] fork = System.getenv().getOrDefault("SEEDBED_TEST_FORK", "0/1").split("/");
     Map<String, Integer> positions = new HashMap<>();
     tests.keySet().forEach(id -> positions.putIfAbsent(outermost(id), positions.size()));
-    tests.keySet().removeIf(
-        id -> positions.get(outermost(id)) % Integer.parseInt(fork[1]) != Integer.parseInt(fork[0]));
+    int own = Integer.parseInt(fork[0]);
+    int forks = Integer.parseInt(fork[1]);
+    tests.keySet().removeIf(id -> positions.get(outermost(id)) % forks != own);
   }
 
   /** The first numbers of a Random hardly differ for seeds that are close. */

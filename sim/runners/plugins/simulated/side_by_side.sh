@@ -2,8 +2,8 @@
 #
 #   sh side_by_side.sh LANES [HEADING DIRECTORY COUNT WORD...]...
 #
-# Each command has COUNT words. The commands of one lane run one after another, and 0 lanes means one
-# for each processor. The output of each command follows its heading. The script fails if any
+# Each command has COUNT words. The commands of one lane run one after another, and 0 lanes means
+# one for each processor. The output of each command follows its heading. The script fails if any
 # command does.
 # shellcheck shell=sh
 lanes=$1
