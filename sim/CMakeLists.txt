@@ -1,6 +1,6 @@
 # Who may link whom is the architecture (docs/ARCHITECTURE.md): each folder names what it uses.
 set(folders core child guest image world trace fault history check workload run programs
-  examples runners compose real explore report play driver)
+  examples runners compose real explore report play learn driver)
 if(EMSCRIPTEN)  # a browser has no processes, files or sockets
   list(REMOVE_ITEM folders child guest image programs examples runners compose real driver)
 endif()

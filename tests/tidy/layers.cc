@@ -135,6 +135,10 @@ std::vector<Layer> layers_over_runs() {
        {"sim/core/", "sim/trace/", "sim/fault/", "sim/history/", "sim/world/", "sim/run/",
         "sim/explore/record.h", "sim/explore/reproducer/reproducer.h", "sim/report/"},
        {"fmt/", "google/protobuf/"}},
+      // The marking of exercises, which also runs in a browser.
+      {"sim/learn/",
+       {"sim/core/", "sim/run/", "sim/explore/", "sim/report/", "sim/guest/run_state.h"},
+       {"fmt/"}},
       // The logic of the verbs that load, replay and test. It prints nothing.
       {"sim/driver/",
        {"sim/core/", "sim/child/", "sim/guest/", "sim/image/", "sim/history/formats/", "sim/run/",

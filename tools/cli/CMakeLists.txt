@@ -32,7 +32,7 @@ list(JOIN verbs "|" verbs)
 
 seedbed_library(cli DEPENDS
   seedbed::core seedbed::trace seedbed::formats seedbed::check seedbed::run seedbed::explore
-  seedbed::report seedbed::child seedbed::driver
+  seedbed::report seedbed::child seedbed::driver seedbed::learn
   COLD GROUPS ${verbs} EXCEPT ${optional})
 seedbed_library(cli_play DEPENDS seedbed::cli seedbed::play
   COLD GROUPS tools/cli/play/http_server ONLY ${play})

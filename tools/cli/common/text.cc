@@ -21,6 +21,12 @@ namespace seedbed {
 ReportInput report_input(const Scenario& scenario, const RunResult& result,
                          const ReportFacts& facts, const Context& context) {
   ReportInput input = input_of_run(scenario, result, facts.events, facts.script);
+  add_facts(input, scenario, facts, context);
+  return input;
+}
+
+void add_facts(ReportInput& input, const Scenario& scenario, const ReportFacts& facts,
+               const Context& context) {
   input.reproduce = facts.reproduce;
   input.revision = context.program.revision;
   input.trace_path = facts.trace_path;
@@ -33,7 +39,7 @@ ReportInput report_input(const Scenario& scenario, const RunResult& result,
   input.record_path = facts.record_path;
   input.small = facts.small;
   input.reproducible = facts.reproducible;
-  input.remarks = expectation_text(scenario, result) + facts.remarks;
+  input.remarks = expectation_text(scenario, input.result) + facts.remarks;
   if (has_trial(scenario)) {
     input.requests =
         "one trial, against the outcomes that were recorded with it; `regress` judges changed code";
@@ -45,7 +51,6 @@ ReportInput report_input(const Scenario& scenario, const RunResult& result,
     input.next.push_back(
         {fmt::format("{} show {}", context.called, facts.trace_path), "read its events"});
   }
-  return input;
 }
 
 void add_waits(Json& json, const ReportInput& input) {

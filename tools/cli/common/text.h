@@ -37,6 +37,9 @@ struct ReportFacts {
 // The input of a report about a run of the resolved `scenario`. It refers to the arguments.
 ReportInput report_input(const Scenario& scenario, const RunResult& result,
                          const ReportFacts& facts, const Context& context);
+// The same for an `input` that has what follows from the run alone.
+void add_facts(ReportInput& input, const Scenario& scenario, const ReportFacts& facts,
+               const Context& context);
 
 // If the run lacks progress, adds "waits" to `json`: [{"server", "state", "waits": [...]}].
 void add_waits(Json& json, const ReportInput& input);

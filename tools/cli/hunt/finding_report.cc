@@ -13,12 +13,11 @@ namespace {
 std::unique_ptr<ShownRun> shown_run_of(const CampaignFinding& finding, const Scenario& scenario,
                                        const Context& context) {
   const bool is_recorded = finding.guided || !finding.reproducer.empty();
-  return std::make_unique<ShownRun>(
-      is_recorded ? *Cycle(context.driver(/*is_quiet=*/true))
-                         .confirm(finding, scenario, Cycle::Comparison::kOfVerdicts)
-                         .reproducer
-                  : Reproducer{resolve(scenario, finding.seed), finding.seed},
-      is_recorded, finding.check, context);
+  return show_run(is_recorded ? *Cycle(context.driver(/*is_quiet=*/true))
+                                     .confirm(finding, scenario, Cycle::Comparison::kOfVerdicts)
+                                     .reproducer
+                              : Reproducer{resolve(scenario, finding.seed), finding.seed},
+                  is_recorded, finding.check, context);
 }
 
 // A shrunk run has too few writes to show who led, and how much was lost. Null unless `shown` is

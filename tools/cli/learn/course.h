@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "sim/child/forked.h"
+#include "sim/learn/learn.pb.h"
 #include "tools/cli/common/context.h"
-#include "tools/cli/learn/learn.pb.h"
 
 namespace seedbed::learn {
 

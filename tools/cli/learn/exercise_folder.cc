@@ -7,7 +7,7 @@
 #include <set>
 
 #include "sim/child/command.h"
-#include "sim/run/roles/program_roles.h"
+#include "sim/learn/part_runs.h"
 
 namespace seedbed::learn {
 namespace {
@@ -100,18 +100,8 @@ std::vector<std::string> mistakes_in_fields(const Course& course, const Assignme
 
 Scenario load_scenario(const Course& course, const Assignment& assignment, const Part& part) {
   const fs::path file = assignment.exercise_folder / scenario_file(part.name());
-  Scenario scenario = parse_scenario(read_text(file), assignment.name + "/" + part.name(),
-                                     file.native(), course.context().protocols);
-  if (scenario.protocol->name != "maelstrom") {
-    throw ConfigError(
-        fmt::format("{}: an exercise needs roles, or the protocol maelstrom, and not {}",
-                    file.string(), scenario.protocol->name));
-  }
-  locate_programs(scenario.data, file.parent_path());
-  set_field(scenario,
-            fmt::format("options.command_records={}",
-                        assignment.exercise.observations() ? "OBSERVATIONS" : "FAILURES"));
-  return scenario;
+  return scenario_of_part(assignment.exercise, read_text(file), assignment.name + "/" + part.name(),
+                          file, course.context().protocols);
 }
 
 void move_programs(run::Scenario& data, const Assignment& assignment, const fs::path& copy) {

@@ -7,6 +7,7 @@
 
 #include "sim/core/join.h"
 #include "sim/core/strings.h"
+#include "sim/learn/starter_files.h"
 #include "sim/report/text.h"
 #include "tools/cli/common/json.h"
 #include "tools/cli/learn/exercise_folder.h"
@@ -23,34 +24,12 @@ std::string language_meant(std::string typed) {
   return other_names.contains(typed) ? other_names.at(typed) : typed;
 }
 
-// The text between the lines <each> and </each> is repeated for each request type.
-std::string filled_skeleton(const std::string& pattern, const Exercise& exercise) {
-  constexpr std::string_view kOpen = "<each>\n";
-  constexpr std::string_view kClose = "</each>\n";
-  const size_t open = pattern.find(kOpen);
-  const size_t close = pattern.find(kClose);
-  std::string text = pattern.substr(0, open);
-  for (const RequestType& request : exercise.request()) {
-    std::string handler = pattern.substr(open + kOpen.size(), close - open - kOpen.size());
-    for (const auto& [gap, words] :
-         std::map<std::string, std::string>{{"<type>", request.type()},
-                                            {"<fields>", request.fields()},
-                                            {"<reply>", request.reply()}}) {
-      for (size_t at = 0; (at = handler.find(gap, at)) != std::string::npos; at += words.size())
-        handler.replace(at, gap.size(), words);
-    }
-    text += handler;
-  }
-  return text + pattern.substr(close + kClose.size());
-}
-
 // A scenario that `seedbed run` runs with the learner's program.
 std::string learners_scenario(const Course& course, const Attempt& attempt, const Part& part) {
   // Edit the text without parsing it, because this executable may lack the scenario's protocol.
   if (attempt.in_course) {
-    return fmt::format("{}command: \"{}\"\ndirectory: \"..\"\n",
-                       read_text(attempt.exercise_folder / scenario_file(part.name())),
-                       attempt.language.command());
+    return with_learners_command(read_text(attempt.exercise_folder / scenario_file(part.name())),
+                                 attempt.language);
   }
   Scenario scenario = load_scenario(course, attempt, part);
   move_programs(scenario.data, attempt, std::filesystem::path("..") / kCopyFolder);

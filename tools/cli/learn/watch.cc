@@ -18,8 +18,6 @@ namespace {
 
 // The last failure, and how many hints were given on it.
 constexpr const char* kLastMarkFile = ".last-mark";
-// The rest of a 24-line screen is for verdicts and next steps.
-constexpr size_t kLinesToExplain = 17;
 
 Mark last_mark(const Attempt& attempt) {
   Mark mark;

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/core/arena/from_outside.h"
 #include "sim/core/join.h"
 #include "sim/driver/examples/trials.h"
 #include "sim/driver/load/named_programs.h"
@@ -13,7 +14,6 @@
 #include "sim/report/text.h"
 #include "sim/run/plan/subject.h"
 #include "tools/cli/common/crash.h"
-#include "tools/cli/common/from_outside.h"
 #include "tools/cli/common/json.h"
 #include "tools/cli/common/page_file.h"
 #include "tools/cli/common/progress.h"

@@ -6,6 +6,7 @@
 #include <optional>
 #include <utility>
 
+#include "sim/core/arena/from_outside.h"
 #include "sim/driver/files/output_file.h"
 #include "sim/explore/expectation.h"
 #include "sim/explore/record.h"
@@ -18,7 +19,6 @@
 #include "tools/cli/common/arguments.h"
 #include "tools/cli/common/context.h"
 #include "tools/cli/common/crash.h"
-#include "tools/cli/common/from_outside.h"
 #include "tools/cli/common/json.h"
 #include "tools/cli/common/page_file.h"
 #include "tools/cli/common/partial_program.h"

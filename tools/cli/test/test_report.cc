@@ -22,11 +22,11 @@ std::string report_of_replay(const Reproducer& reproducer, std::string_view orig
                              const Context& context) {
   const auto guard = guard_stdout(origin, context);
   constexpr size_t kLinesOfTestReport = 30;
-  const ShownRun run(reproducer, /*has_script=*/true, "", context);
-  const RunResult& result = run.input().result;
+  const std::unique_ptr<ShownRun> run = show_run(reproducer, /*has_script=*/true, "", context);
+  const RunResult& result = run->input().result;
   std::string text = fmt::format(
       "{}  {}  {}\n\n{}", headline(result), plain(result.scenario), origin,
-      render_brief(run.input(), kLinesOfTestReport, {.colour = context.terminal.colour}));
+      render_brief(run->input(), kLinesOfTestReport, {.colour = context.terminal.colour}));
   text.pop_back();
   return text;
 }

@@ -1,0 +1,1 @@
+seedbed_library(learn DEPENDS seedbed::run seedbed::explore seedbed::report COLD)
