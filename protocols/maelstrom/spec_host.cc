@@ -91,13 +91,11 @@ std::optional<Objection> objection_to_level(const Setup& setup) {
 std::unique_ptr<Process> after_setup(Env& env, const Setup& setup, ProcessFactory make) {
   if (!has_setup_phase(*setup.scenario)) return make(env);
   const auto& options = setup.options_as<wire::Options>();
-  auto run = setup.views->get<programs::SharedRun>(
-      &env.scheduler(), setup,
-      programs::NodeOptions{.dialect = kDialect,
-                            .limits = limits_of(setup),
-                            .supervision = options.supervision(),
-                            .shows_logs = options.show_stderr()});
-  return make_prepared_host(env, setup, std::move(run), std::move(make));
+  const programs::NodeOptions of_nodes{.dialect = kDialect,
+                                       .limits = limits_of(setup),
+                                       .supervision = options.supervision(),
+                                       .shows_logs = options.show_stderr()};
+  return make_prepared_host(env, setup, of_nodes, std::move(make));
 }
 
 void run_in_process(Endpoint& node, const ChildCommand& command, const Kind& kind) {

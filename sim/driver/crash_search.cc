@@ -7,6 +7,7 @@
 #include "sim/core/check.h"
 #include "sim/explore/crash_points.h"
 #include "sim/explore/expectation.h"
+#include "sim/explore/reproducer/recording.h"
 #include "sim/explore/reproducer/replay/byte_comparison.h"
 #include "sim/explore/reproducer/replay/failure_identity.h"
 #include "sim/run/evidence/evidence_codec.h"

@@ -6,6 +6,7 @@
 #include "sim/core/hash.h"
 #include "sim/core/random.h"
 #include "sim/explore/record.h"
+#include "sim/explore/reproducer/recording.h"
 #include "sim/explore/reproducer/replay/byte_comparison.h"
 #include "sim/explore/reproducer/replay/limit_endings.h"
 #include "sim/guest/run_state.h"

@@ -27,3 +27,5 @@ add_custom_command(TARGET simulator POST_BUILD WORKING_DIRECTORY $<TARGET_FILE_D
 
 seedbed_wasm_program(fiber_program use_stack ${PROJECT_SOURCE_DIR}/tests/wasm/fiber_program.cc)
 target_link_libraries(fiber_program PRIVATE seedbed::core)
+
+add_subdirectory(grader)

@@ -14,8 +14,8 @@ const partsOf = (folder, name) => [
 export const startProgram = (folder, name) => calls.startProgram(...partsOf(folder, name));
 
 /** Returns a function that gives the body of a request's answer, and throws its refusal. */
-export async function startSimulator(folder) {
-  const ask = await calls.startSimulator(...partsOf(folder, "simulator"));
+export async function startSimulator(folder, program = "simulator") {
+  const ask = await calls.startSimulator(...partsOf(folder, program));
   return async (name, request) => {
     const { status, body } = await ask(name, request);
     if (status !== 200) throw new Error(JSON.parse(body).reason);

@@ -1,6 +1,5 @@
-// What reproducers and traces ask of the host about users' programs. A browser runs none. The
-// functions that every run reaches answer as they do for a built-in system, and no run reaches the
-// others.
+// What reproducers and traces ask of the host about users' programs. A browser has no secrets,
+// paths or logs of bytes. The functions that runs reach answer so, and no run reaches the others.
 #include "sim/child/secrets/gate.h"
 #include "sim/child/secrets/secrets.h"
 #include "sim/core/check.h"
@@ -23,14 +22,12 @@ std::string resolved_fields(std::string_view text) { return std::string(text); }
 std::string masked_fields(std::string_view text) { return std::string(text); }
 std::string masked(std::string text) { return text; }
 ProgramOutput output_of_run(const Scenario&, const RunResult&) { return nullptr; }
+void start_paths_here(Reproducer&, const explore::ProgramFolder*, const std::string&) {}
 
 trace::OutputDigest digest_of(const guest::OutputLog&, const RunResult&, size_t) {
   refuse_programs();
 }
 trace::Manifest manifest_of_run(const Scenario&, const RunResult&) { refuse_programs(); }
 std::string to_text(const trace::Manifest&) { refuse_programs(); }
-void start_paths_here(Reproducer&, const explore::ProgramFolder*, const std::string&) {
-  refuse_programs();
-}
 
 }  // namespace seedbed

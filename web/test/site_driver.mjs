@@ -5,7 +5,7 @@ import { createServer } from "node:http";
 import { extname, join } from "node:path";
 
 const SUBFOLDER = "/class/seedbed/";
-const TYPES = { ".html": "text/html", ".js": "text/javascript" };
+const TYPES = { ".html": "text/html", ".js": "text/javascript", ".css": "text/css" };
 
 /** Returns the site's address, the files that were sent, and a function that ends the server. */
 export async function serveSite(folder) {

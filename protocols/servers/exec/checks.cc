@@ -8,6 +8,7 @@
 #include "sim/child/stderr_summary.h"
 #include "sim/programs/checks/refusals.h"
 #include "sim/programs/records/crash_reports.h"
+#include "sim/programs/records/printed_text.h"
 #include "sim/run/roles/exec_names.h"
 
 namespace seedbed::servers {

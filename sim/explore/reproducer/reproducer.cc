@@ -16,6 +16,7 @@
 #include "sim/core/check.h"
 #include "sim/core/hash.h"
 #include "sim/explore/reproducer.pb.h"
+#include "sim/explore/reproducer/recording.h"
 #include "sim/explore/reproducer/replay/byte_comparison.h"
 #include "sim/explore/reproducer/replay/failure_identity.h"
 #include "sim/explore/reproducer/replay/manifest.h"

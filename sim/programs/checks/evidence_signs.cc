@@ -7,7 +7,7 @@
 #include "sim/core/result.h"
 #include "sim/programs/checks/checks.h"
 #include "sim/programs/plan/program_plan.h"
-#include "sim/programs/records/crash_reports.h"
+#include "sim/programs/records/printed_text.h"
 #include "sim/programs/records/records.pb.h"
 #include "sim/programs/records/values.h"
 #include "sim/run/gaps/test_evidence.h"

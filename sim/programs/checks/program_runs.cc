@@ -11,6 +11,7 @@
 #include "sim/programs/checks/records_view.h"
 #include "sim/programs/checks/refusals.h"
 #include "sim/programs/records/crash_reports.h"
+#include "sim/programs/records/printed_text.h"
 #include "sim/run/roles/exec_names.h"
 #include "sim/run/roles/program_roles.h"
 #include "sim/world/log_line.pb.h"

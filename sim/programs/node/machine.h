@@ -28,7 +28,7 @@
 #include "sim/programs/node/role_image.h"
 #include "sim/programs/node/shared_run.h"
 #include "sim/programs/node/world_port.h"
-#include "sim/programs/records/crash_reports.h"
+#include "sim/programs/records/printed_text.h"
 #include "sim/programs/records/recorder.h"
 #include "sim/run/protocol.h"
 

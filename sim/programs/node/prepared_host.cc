@@ -4,6 +4,7 @@
 
 #include "sim/programs/node/machine.h"
 #include "sim/programs/node/node_setup.h"
+#include "sim/programs/node/shared_run.h"
 
 namespace seedbed::programs {
 namespace {
@@ -33,7 +34,8 @@ class PreparedHost final : public Process {
 }  // namespace
 
 std::unique_ptr<Process> make_prepared_host(Env& env, const Setup& setup,
-                                            std::shared_ptr<SharedRun> run, ProcessFactory make) {
+                                            const NodeOptions& options, ProcessFactory make) {
+  auto run = setup.views->get<SharedRun>(&env.scheduler(), setup, options);
   return std::make_unique<PreparedHost>(env, setup, std::move(run), std::move(make));
 }
 

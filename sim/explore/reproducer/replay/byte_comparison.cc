@@ -157,14 +157,4 @@ ByteComparison compare_bytes(const trace::OutputDigest& recorded, const ProgramO
   return bytes;
 }
 
-Reproducer recording_of(const Runner& runner, const Scenario& scenario, const RunResult& result,
-                        std::string_view revision) {
-  Reproducer reproducer{
-      .scenario = resolve(scenario, result.seed), .seed = result.seed, .script = runner.script()};
-  note_result(reproducer, result, revision);
-  note_output(reproducer, result);
-  if (subject_of(scenario).is_users_code) reproducer.origin.hash = hash_of_scenario(scenario);
-  return reproducer;
-}
-
 }  // namespace seedbed

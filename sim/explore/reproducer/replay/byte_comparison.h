@@ -62,8 +62,4 @@ struct SecondRun {
 SecondRun compare_with_second_run(Runner& runner, const Scenario& scenario, const RunResult& before,
                                   const std::optional<std::string>& revision = {});
 
-// The reproducer of `result`, which is the last run of `runner` and has logged its choices.
-Reproducer recording_of(const Runner& runner, const Scenario& scenario, const RunResult& result,
-                        std::string_view revision);
-
 }  // namespace seedbed
