@@ -32,6 +32,7 @@ export const button = (page, name) => page.getByRole("button", { name, exact: tr
 
 /** Presses Grade, or Test beside one `part`. Returns the points that each part then shows. */
 export async function grade(page, part) {
+  await button(page, "Results").click();
   await button(page, part ? `Test only ${part}` : "Grade").click();
   await button(page, "Stop").waitFor();
   await button(page, "Grade").waitFor({ timeout: HOUR_MS });

@@ -10,6 +10,7 @@
 #include "sim/programs/node/container/health_check.h"
 #include "sim/programs/node/member_host.h"
 #include "sim/programs/node/node_setup.h"
+#include "sim/programs/records/crash_reports.h"
 #include "sim/programs/records/values.h"
 #include "sim/run/evidence/probe_codec.h"
 #include "sim/run/roles/observations.h"

@@ -1,11 +1,11 @@
 """A Sphinx extension that lets the manual's experiments open in the site's own `play`.
 
-In the repository, an experiment links to the section of the guide that explains how to get `play`
-for a browser. The title of that link is the query of the experiment's address:
+Text that is true only beside the static site stands in a comment, so a clone shows only the
+commands. The title of a link in it is an address within that site, or only the query of one:
 
-    [Open it](../guide/play.md#in-a-browser "?scenario=raft/calm&at=1.5")
+    <!-- with play: [Open it](../guide/play.md#in-a-browser "?scenario=raft/calm&at=1.5") -->
 
-If the site has `play`, the link leads there instead.
+If the site has `play`, it shows the text, and the link leads there.
 """
 
 # mypy: disable-error-code="import-not-found, import-untyped"
@@ -15,16 +15,18 @@ import re
 from source_links import relative_url
 from sphinx.application import Sphinx
 
-EXPERIMENT = re.compile(r'\[([^][]+)\]\([\w./]*play\.md#in-a-browser "(\?[^"]*)"\)')
+EXPERIMENT = re.compile(r'\[([^][]+)\]\([\w./]*play\.md#in-a-browser "([^"]+)"\)')
+ONLY_WITH_PLAY = re.compile(r"<!-- with play:(.*?)\s-->", re.DOTALL)
 
 
 def link_experiments(app: Sphinx, page: str, source: list[str]) -> None:
     def link(match: re.Match[str]) -> str:
-        address = relative_url("play/index.html", page) + match[2]
+        file, mark, query = match[2].partition("?")
+        address = relative_url(f"play/{file or 'index.html'}", page) + mark + query
         return f'<a href="{html.escape(address)}">{match[1]}</a>'
 
     if app.config.has_play:
-        source[0] = EXPERIMENT.sub(link, source[0])
+        source[0] = EXPERIMENT.sub(link, ONLY_WITH_PLAY.sub(r"\1", source[0]))
 
 
 def setup(app: Sphinx) -> None:

@@ -69,6 +69,9 @@ def test_static_site(results: Results) -> bool:
             Check("the static site in Chromium",
                   ["env", f"SEEDBED_SITE={ROOT}/build/play", "tests/commands/page/with_packages",
                    f"{ROOT}/build/wasm/browser", "site", seedbed]),
+            Check("the exercises in Chromium",
+                  ["env", f"SEEDBED_SITE={ROOT}/build/play", "tests/commands/page/with_packages",
+                   f"{ROOT}/build/wasm/browser", "exercises", seedbed]),
         ], results)
     return True
 

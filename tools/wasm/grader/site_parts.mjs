@@ -98,6 +98,6 @@ export function htmlOf(path, { up, manual }) {
       return `<a href="${whole}"${staysInCourse ? "" : ' target="_blank"'}>${text}</a>`;
     },
   };
-  const text = read(root, path).replace(/<!-- with play:\s(.*?)\s-->/gs, "$1");
+  const text = read(root, path).replace(/<!-- with play:(.*?)\s-->/gs, "$1");
   return new Marked(gfmHeadingId(), { renderer }).parse(text);
 }

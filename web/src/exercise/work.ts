@@ -43,7 +43,11 @@ export function useWork({ name, files, source }: Exercise): Work {
 export const reproducerPath = (part: string) => `revealed/${part}.repro`;
 
 /** Saves NAME.zip, with the folder of `seedbed learn start` and this program's failing runs. */
-export function downloadFolder(exercise: Exercise, program: string, results: Record<string, Result>) {
+export function downloadFolder(
+  exercise: Exercise,
+  program: string,
+  results: Record<string, Result>,
+) {
   const files = { ...exercise.files, [exercise.source]: program };
   for (const [part, result] of Object.entries(results)) {
     if (result.reproducer && result.program === program)

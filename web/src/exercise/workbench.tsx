@@ -63,7 +63,8 @@ function Results(props: ResultsProps) {
 
 function CodePane({ exercise, work, onGrade }: WorkbenchProps & { work: Work; onGrade(): void }) {
   const skeleton = exercise.files[exercise.source];
-  const startAgain = () => confirm("Replace your program by the skeleton?") && work.change(skeleton);
+  const startAgain = () =>
+    confirm("Replace your program by the skeleton?") && work.change(skeleton);
   return (
     <section class="code">
       <div class="heading">
@@ -102,7 +103,11 @@ export function Workbench({ exercise, next }: WorkbenchProps) {
         <h1>
           {exercise.name} <span class="muted">{exercise.title}</span>
         </h1>
-        <button class="primary" title="Ctrl-Enter" onClick={grading.running ? grading.stop : () => onGrade()}>
+        <button
+          class="primary"
+          title="Ctrl-Enter"
+          onClick={grading.running ? grading.stop : () => onGrade()}
+        >
           {grading.running ? "Stop" : "Grade"}
         </button>
         <button onClick={() => downloadFolder(exercise, program, grading.results)}>Download</button>
@@ -123,7 +128,9 @@ export function Workbench({ exercise, next }: WorkbenchProps) {
         <article class="pane task prose" dangerouslySetInnerHTML={{ __html: exercise.task }} />
         {exercise.course && <iframe class="pane course" title="The course" src={exercise.course} />}
         <div class="pane library">
-          {tab === "Library" && <Editor text={exercise.files[exercise.library]} label="The library" />}
+          {tab === "Library" && (
+            <Editor text={exercise.files[exercise.library]} label="The library" />
+          )}
         </div>
         <div class="pane results">
           <Results {...results} />
