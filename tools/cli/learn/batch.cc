@@ -18,6 +18,8 @@
 #include "sim/history/printable.h"
 #include "tools/cli/common/interrupt.h"
 #include "tools/cli/learn/exercise_folder.h"
+#include "tools/cli/learn/questions.h"
+#include "tools/cli/learn/students.h"
 #include "tools/cli/learn/time_limit.h"
 
 namespace seedbed::learn {
@@ -96,9 +98,13 @@ Attempt copy_submission(const Course& course, const Assignment& assignment, cons
                                   submission.exercise(), assignment.name));
   }
   Attempt attempt = course.attempt(assignment, submission.language(), copy);
+  attempt.set_student(submission.student());
+  attempt.candidate = submission.candidate();
   require(attempt.source());
   if (attempt.has_program()) {
     add_library(course, attempt.language_name, copy);
+  } else if (attempt.has_questions()) {
+    read_answers(attempt.source());  // it must be text
   } else {
     read_text(attempt.source());  // it must be text
   }
@@ -156,7 +162,7 @@ void reveal(const Attempt& attempt, const fs::path& folder, Mark& mark) {
 }
 
 // Runs in a worker, which has `scratch` to itself.
-Grade grade_entry(const Course& course, const Assignment& assignment, const fs::path& path,
+Grade grade_entry(const Course& course, const Assignment& assignment, const Entry& entry,
                   const MarkingOptions& options, const fs::path& scratch) {
   fs::create_directories(scratch / "tmp");
   setenv("TMPDIR", (scratch / "tmp").c_str(), 1);
@@ -164,8 +170,9 @@ Grade grade_entry(const Course& course, const Assignment& assignment, const fs::
   fs::path folder;
   Attempt attempt;
   try {
-    folder = folder_of_work(path);
+    folder = folder_of_work(entry.path);
     attempt = copy_submission(course, exercise, folder, scratch / "work");
+    if (entry.required_student) require_student(attempt, *entry.required_student);
   } catch (const ConfigError& error) {
     return grade_with(Grade::REJECTED, repeatable(error.what(), scratch));
   }
@@ -180,6 +187,7 @@ Grade grade_entry(const Course& course, const Assignment& assignment, const fs::
   });
   Grade grade = grade_from(marks);
   grade.set_language(attempt.language_name);
+  grade.set_student(attempt.student);
   return grade;
 }
 
@@ -216,7 +224,7 @@ class Batch {
       const int nowhere = open("/dev/null", O_RDWR | O_CLOEXEC);
       for (const int stream : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO}) dup2(nowhere, stream);
       try {
-        return grade_entry(course_, assignment_, entries_[index].path, options_.marking,
+        return grade_entry(course_, assignment_, entries_[index], options_.marking,
                            folder_of(index))
             .SerializeAsString();
       } catch (const std::exception& error) {
@@ -281,10 +289,15 @@ bool has_points(const Grade& grade) {
   return grade.status() == Grade::GRADED || grade.status() == Grade::REJECTED;
 }
 
+Exercise exercise_of(const Grade& grade, const Exercise& exercise) {
+  return grade.mark().empty() ? exercise : exercise_for(exercise, grade.student());
+}
+
 int64_t points_of(const Grade& grade, const Exercise& exercise) {
+  const Exercise graded = exercise_of(grade, exercise);
   int64_t points = 0;
-  for (int i = 0; i < grade.mark_size() && i < exercise.part_size(); ++i)
-    points += grade.mark(i).passed() ? exercise.part(i).points() : 0;
+  for (int i = 0; i < grade.mark_size() && i < graded.part_size(); ++i)
+    points += grade.mark(i).passed() ? graded.part(i).points() : 0;
   return points;
 }
 

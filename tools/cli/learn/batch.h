@@ -1,13 +1,14 @@
 // Grades many submissions of one exercise, each in a process and a copy of its own.
 //
 // The assignment decides the name, the scenarios, the programs and the points. Of a submission only
-// its language and its source files count.
+// its language, its student and its source files count.
 #pragma once
 
 #include <cstddef>
 #include <cstdint>
 #include <filesystem>
 #include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -19,7 +20,9 @@ namespace seedbed::learn {
 struct Entry {
   std::string name;
   std::filesystem::path path;
+  std::optional<std::string> required_student = {};  // a submission of any other is rejected
   Grade grade = {};
+  std::string warning = {};  // see warn_of_copies()
 };
 
 struct BatchOptions {
@@ -34,6 +37,8 @@ void grade_entries(const Course& course, const Assignment& assignment, const Bat
 
 // False after an error or an interrupt.
 bool has_points(const Grade& grade);
+// The exercise with the parts that the marks of `grade` belong to. See exercise_for().
+Exercise exercise_of(const Grade& grade, const Exercise& exercise);
 int64_t points_of(const Grade& grade, const Exercise& exercise);
 // "graded", "rejected", "error" or "interrupted".
 std::string status_word(const Grade& grade);

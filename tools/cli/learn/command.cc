@@ -6,12 +6,14 @@
 #include <thread>
 
 #include "sim/core/strings.h"
+#include "sim/history/printable.h"
 #include "tools/cli/common/arguments.h"
 #include "tools/cli/common/partial_program.h"
 #include "tools/cli/learn/exercise_folder.h"
 #include "tools/cli/learn/puzzle_file.h"
 #include "tools/cli/learn/puzzles.h"
 #include "tools/cli/learn/solutions.h"
+#include "tools/cli/learn/students.h"
 
 namespace seedbed::learn {
 namespace {
@@ -20,6 +22,7 @@ GradeOptions grade_options(const LearnArguments& arguments) {
   GradeOptions options = arguments.grade;
   MarkingOptions& marking = options.batch.marking;
   options.json = arguments.json;
+  options.student = arguments.student;
   std::optional<std::string>& key = marking.key;
   if (arguments.key_file) key = read_text(*arguments.key_file);
   if (key) {
@@ -50,6 +53,20 @@ Attempt open_usable(const Course& course, const std::string& folder) {
   require_protocols(attempt, course.context().program);
   require_usable(course, attempt);
   return attempt;
+}
+
+void check_student_options(const Assignment& assignment, const LearnArguments& arguments) {
+  if (!arguments.student && !arguments.grade.match_names) return;
+  if (!assignment.exercise.per_student()) {
+    throw ConfigError(fmt::format("{} is the same for every student: leave out {}", assignment.name,
+                                  arguments.student ? "--student" : "--match-names"));
+  }
+  if (!arguments.student) return;
+  if (student_key(*arguments.student).empty() ||
+      printable(*arguments.student) != *arguments.student)
+    throw ConfigError("--student needs a name or an id: a line of UTF-8 with a letter or a digit");
+  if (arguments.submissions.size() > 1)
+    throw ConfigError("--student is for one submission: grade a class with --match-names");
 }
 
 int grade_own_folder(const Course& course, const LearnArguments& arguments) {
@@ -87,6 +104,7 @@ int carry_out(const std::string& word, const LearnArguments& arguments, const Co
   }
   if (!arguments.exercise) return grade_own_folder(course, arguments);
   const Assignment assignment = course.find(*arguments.exercise);
+  check_student_options(assignment, arguments);
   const bool only_copies =
       assignment.in_course && !assignment.has_questions() && (word == "start" || word == "handout");
   if (!only_copies) require_protocols(assignment, context.program);
@@ -97,7 +115,10 @@ int carry_out(const std::string& word, const LearnArguments& arguments, const Co
   }
   require_usable(course, assignment);
   const std::string folder = arguments.folder.value_or(assignment.name);
-  if (word == "start") return start_exercise(course, assignment, arguments.language, folder);
+  if (word == "start") {
+    return start_exercise(course, assignment,
+                          {.language = arguments.language, .student = arguments.student}, folder);
+  }
   if (word == "handout") return write_handout(course, assignment, folder);
   return grade_class(
       course, assignment,

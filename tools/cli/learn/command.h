@@ -12,6 +12,7 @@ namespace seedbed::learn {
 struct LearnArguments {
   std::optional<std::string> exercise;
   std::optional<std::string> language;
+  std::optional<std::string> student;
   std::optional<std::string> folder;
   std::vector<std::string> submissions;
   std::optional<std::string> solutions;

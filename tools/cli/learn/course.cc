@@ -44,6 +44,25 @@ int64_t Assignment::max_points() const {
   return points;
 }
 
+Exercise exercise_for(Exercise exercise, const std::string& student) {
+  if (!student.empty() || exercise.prepare_without_student().empty()) return exercise;
+  exercise.set_per_student(false);
+  *exercise.mutable_prepare() = exercise.prepare_without_student();
+  google::protobuf::RepeatedPtrField<Part> parts;
+  parts.Swap(exercise.mutable_part());
+  for (Part& part : parts) {
+    part.set_points(part.points_without_student());
+    if (part.points() > 0) *exercise.add_part() = part;
+  }
+  return exercise;
+}
+
+void Attempt::set_student(const std::string& name) {
+  exercise = exercise_for(exercise, name);
+  student.clear();
+  if (exercise.per_student()) student = name.empty() ? kDefaultStudent : name;
+}
+
 Course::Course(const Context& context) : context_(context) {
   std::vector<fs::path> roots;
   for (const fs::path scenarios : context.program.scenario_directories) {
@@ -113,6 +132,7 @@ Assignment Course::find(const std::string& name_or_folder) const {
 Attempt Course::attempt(const Assignment& assignment, const std::string& language_name,
                         const fs::path& folder) const {
   Attempt attempt{assignment, folder, {}, {}};
+  attempt.set_student(kDefaultStudent);
   if (!attempt.has_program()) return attempt;
   attempt.language_name = language_name;
   attempt.language = language(language_name);
@@ -138,9 +158,12 @@ Attempt Course::open(const fs::path& folder) const {
   }
   Submission submission;
   read_message(folder / kSubmissionFile, &submission);
-  return attempt(
+  Attempt opened = attempt(
       submission.has_copy() ? load(folder / kCopyFolder) : load_from_course(submission.exercise()),
       submission.language(), folder);
+  opened.set_student(submission.student());
+  opened.candidate = submission.candidate();
+  return opened;
 }
 
 std::string Course::command(std::string_view verb, const std::string& argument) const {
@@ -159,8 +182,7 @@ std::string name_of_folder(const fs::path& folder) {
       .filename();
 }
 
-std::string read_text(const fs::path& path) {
-  std::string text = read_file(path);
+std::string clean_text(std::string text, const fs::path& path) {
   if (text.find('\0') != std::string::npos)
     throw ConfigError(path.string() + ": is UTF-16, or no text: save it as UTF-8");
   if (text.starts_with("\xEF\xBB\xBF")) text.erase(0, 3);
@@ -168,6 +190,8 @@ std::string read_text(const fs::path& path) {
   std::erase(text, '\r');
   return text;
 }
+
+std::string read_text(const fs::path& path) { return clean_text(read_file(path), path); }
 
 void read_message(const fs::path& path, google::protobuf::Message* message) {
   FirstError error(path.native());

@@ -19,6 +19,8 @@ inline constexpr const char* kExerciseFile = "exercise.textproto";
 inline constexpr const char* kCopyFolder = "exercise";  // in a learner's folder
 inline constexpr const char* kAnswersFile = "answers.txt";
 inline constexpr const char* kDesignFile = "design.textproto";
+// Whose questions a learner gets who gives no name. Reference solutions answer these.
+inline constexpr const char* kDefaultStudent = "practice";
 
 // An exercise, and the folder that defines it.
 struct Assignment {
@@ -38,12 +40,21 @@ struct Attempt : Assignment {
   // Both are empty for an exercise of questions, and for a design.
   std::string language_name;
   Language language;
+  std::string student = {};  // empty unless the exercise is `per_student`
+  int candidate = 0;         // where the search for the student's run begins (variant.h)
+
+  // `name` is empty if the kSubmissionFile has none. See exercise_for().
+  void set_student(const std::string& name);
 
   std::filesystem::path source() const {
     const char* data_file = exercise.design() ? kDesignFile : kAnswersFile;
     return (folder / (has_program() ? language.source() : data_file)).lexically_normal();
   }
 };
+
+// The exercise as it is set for a folder that names `student`. A folder that names none gets the
+// exercise's `prepare_without_student` and the parts that go with it, if there are any.
+Exercise exercise_for(Exercise exercise, const std::string& student);
 
 class Course {
  public:
@@ -86,7 +97,9 @@ std::filesystem::path scenario_file(const std::string& part);
 // The last component of a path, also of "." and of "name/".
 std::string name_of_folder(const std::filesystem::path& folder);
 
-// Returns the text of a file, without its byte order mark and carriage returns.
+// Returns `text` without its byte order mark and carriage returns. `path` is for messages.
+std::string clean_text(std::string text, const std::filesystem::path& path);
+// Returns the clean_text() of a file.
 std::string read_text(const std::filesystem::path& path);
 void read_message(const std::filesystem::path& path, google::protobuf::Message* message);
 void write_text(const std::filesystem::path& path, std::string_view text);

@@ -8,6 +8,8 @@
 
 #include "sim/child/command.h"
 #include "sim/learn/part_runs.h"
+#include "tools/cli/learn/excerpt.h"
+#include "tools/cli/learn/spellings.h"
 
 namespace seedbed::learn {
 namespace {
@@ -59,6 +61,43 @@ void check_scenario(const Course& course, const Assignment& assignment, const Pa
   });
 }
 
+// The mistakes in the fields that only questions have.
+std::vector<std::string> mistakes_in_questions(const Assignment& assignment) {
+  const Exercise& exercise = assignment.exercise;
+  std::vector<std::string> found;
+  const auto expect = [&](bool holds, const std::string& otherwise) {
+    if (!holds) found.push_back(otherwise);
+  };
+  const auto varies = [](const std::string& line) {
+    return line.find("{seed}") != std::string::npos;
+  };
+  expect(!exercise.per_student() || std::ranges::any_of(exercise.prepare(), varies),
+         "`per_student` needs a `prepare` with {seed} in it");
+  expect(exercise.per_student() ||
+             (exercise.variable().empty() && exercise.prepare_without_student().empty()),
+         "`variable` and `prepare_without_student` need `per_student: true`");
+  for (const Variable& variable : exercise.variable()) {
+    expect(
+        !variable.name().empty() && variable.name() != "seed" && variable.min() <= variable.max(),
+        fmt::format("the variable '{}' needs a name of its own, and a `min` up to its `max`",
+                    variable.name()));
+  }
+  int64_t points_without_student = 0;
+  for (const Part& part : exercise.part()) {
+    points_without_student += part.points_without_student();
+    const Answer& answer = part.answer();
+    expect(answer.unit().empty() || is_unit(answer.unit()),
+           fmt::format("the part '{}' has the unknown unit '{}'", part.name(), answer.unit()));
+    expect(!is_about_excerpt(answer) || exercise.per_student(),
+           fmt::format("the part '{}' needs `per_student: true`, to search for a run that suits it",
+                       part.name()));
+  }
+  expect(exercise.prepare_without_student().empty() ||
+             points_without_student == assignment.max_points(),
+         "`points_without_student` must add up to the same total as `points`");
+  return found;
+}
+
 // The mistakes within exercise.textproto.
 std::vector<std::string> mistakes_in_fields(const Course& course, const Assignment& assignment) {
   const Exercise& exercise = assignment.exercise;
@@ -79,6 +118,7 @@ std::vector<std::string> mistakes_in_fields(const Course& course, const Assignme
     expect(part.has_answer() || !assignment.has_questions(), subject + "needs an `answer`");
     expect(!part.requirement().empty() || !exercise.design(), subject + "needs a `requirement`");
   }
+  for (const std::string& mistake : mistakes_in_questions(assignment)) expect(false, mistake);
   for (const Mistake& mistake : exercise.mistake()) {
     const std::string subject = fmt::format("the mistake '{}' ", mistake.name());
     expect(!mistake.name().empty() && !mistake.check().empty() && !mistake.hint().empty(),

@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include "sim/driver/files/output_file.h"
+#include "sim/history/printable.h"
 #include "sim/report/text.h"
 #include "tools/cli/common/json.h"
 #include "tools/cli/common/selection.h"
@@ -54,19 +55,23 @@ int grade_attempt(const Course& course, const Attempt& attempt, const GradeOptio
   }
   const bool hidden = marking.key.has_value();
   if (options.json) {
-    fmt::print("{}", dump({{"version", 2},
-                           {"exercise", attempt.name},
-                           {"status", points == most ? "pass" : "fail"},
-                           {"points", points},
-                           {"max_points", most},
-                           {"hidden_seeds", hidden},
-                           {"revision", course.context().program.revision},
-                           {"tests", parts}}));
+    Json json{{"version", 2},
+              {"exercise", attempt.name},
+              {"status", points == most ? "pass" : "fail"},
+              {"points", points},
+              {"max_points", most},
+              {"hidden_seeds", hidden},
+              {"revision", course.context().program.revision},
+              {"tests", parts}};
+    if (!attempt.student.empty()) json["student"] = attempt.student;
+    fmt::print("{}", dump(json));
   } else {
     const char* seeds =
         hidden ? ", on the seeds of the course" : ", on practice seeds (a course uses --key)";
+    const std::string student =
+        attempt.student.empty() ? "" : ", on the questions for " + printable(attempt.student);
     fmt::print("\n{}: {} of {} points{}\n", attempt.name, points, most,
-               attempt.has_questions() ? "" : seeds);
+               attempt.has_questions() ? student : seeds);
     if (!attempt.in_course)
       fmt::print("graded by this folder's own copy of the exercise (a course uses --exercise)\n");
     if (points < most && !hidden)

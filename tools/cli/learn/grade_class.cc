@@ -14,17 +14,19 @@
 #include "tools/cli/common/interrupt.h"
 #include "tools/cli/learn/grade_formats.h"
 #include "tools/cli/learn/solutions.h"
+#include "tools/cli/learn/students.h"
 #include "tools/cli/learn/verbs.h"
 
 namespace seedbed::learn {
 namespace {
 
 // Each is named by its folder, or by its whole path if two folders have the same name.
-std::vector<Entry> entries_for(const std::vector<std::string>& paths) {
+std::vector<Entry> entries_for(const std::vector<std::string>& paths, const GradeOptions& options) {
   std::vector<Entry> entries;
   std::set<std::string> names;
   for (const std::string& path : paths) {
     entries.push_back({.name = name_of_folder(path), .path = path});
+    entries.back().required_student = options.match_names ? entries.back().name : options.student;
     names.insert(entries.back().name);
   }
   if (names.size() == entries.size()) return entries;
@@ -78,7 +80,7 @@ void write_grades(const std::vector<Entry>& entries, const Assignment& assignmen
   if (!options.gradescope || !is_final) return;
   const Grade& grade = entries.front().grade;
   if (has_points(grade)) {
-    replace_file(*options.gradescope, grade_for_gradescope(grade, assignment, marking));
+    replace_file(*options.gradescope, grade_for_gradescope(entries.front(), assignment, marking));
   } else if (std::filesystem::is_regular_file(*options.gradescope)) {
     std::filesystem::remove(*options.gradescope);  // Gradescope would take any file for a grade
   }
@@ -103,12 +105,15 @@ void print_class(const std::vector<Entry>& entries, const Assignment& assignment
     grade.reason().empty() ? page.line(lead) : page.hanging(lead + "  ", printable(grade.reason()));
   }
   page.blank();
-  page.paragraph(0,
-                 fmt::format("{}: {} of {} graded, out of {} points, on {}", assignment.name,
-                             counts[Grade::GRADED] + counts[Grade::REJECTED], entries.size(),
-                             assignment.max_points(),
-                             options.batch.marking.key ? "the seeds of the course"
-                                                       : "practice seeds (a course uses --key)"));
+  for (const Entry& entry : entries) {
+    if (!entry.warning.empty())
+      page.hanging("warning: ", printable(fmt::format("{}: {}", entry.name, entry.warning)));
+  }
+  const char* seeds = options.batch.marking.key ? ", on the seeds of the course"
+                                                : ", on practice seeds (a course uses --key)";
+  page.paragraph(0, fmt::format("{}: {} of {} graded, out of {} points{}", assignment.name,
+                                counts[Grade::GRADED] + counts[Grade::REJECTED], entries.size(),
+                                assignment.max_points(), assignment.has_questions() ? "" : seeds));
   if (counts[Grade::ERROR] > 0) {
     page.paragraph(0, fmt::format("no grade for {}: the exercise or this machine has failed, and "
                                   "not the learner",
@@ -138,9 +143,11 @@ int grade_class(const Course& course, const Assignment& assignment,
   const InterruptGuard guard;
   require_reference_to_pass(course, assignment, options.batch);
   if (interrupted()) return kExitInterrupted;
-  std::vector<Entry> entries = entries_for(submissions);
-  grade_entries(course, assignment, options.batch, entries,
-                [&] { write_grades(entries, assignment, options, /*is_final=*/false); });
+  std::vector<Entry> entries = entries_for(submissions, options);
+  grade_entries(course, assignment, options.batch, entries, [&] {
+    if (assignment.exercise.per_student()) warn_of_copies(entries);
+    write_grades(entries, assignment, options, /*is_final=*/false);
+  });
   write_grades(entries, assignment, options, /*is_final=*/true);
   if (options.json) {
     const MarkingOptions& marking = options.batch.marking;

@@ -57,6 +57,33 @@ std::string csv_text_cell(std::string_view given) {
   return cell + '"';
 }
 
+// A spreadsheet that splits at semicolons would begin a cell in the middle of a learner's text.
+std::string csv_line_cell(std::string_view given) {
+  std::string text = printable(given);
+  std::replace(text.begin(), text.end(), ';', ',');
+  return csv_text_cell(text);
+}
+
+// Empty after an error, and if `graded` lacks the part of this column.
+std::string csv_points_cell(const Grade& grade, const Exercise& graded, const Part& column) {
+  for (int i = 0; i < graded.part_size(); ++i) {
+    const Mark mark = mark_at(grade, i);
+    if (graded.part(i).name() == column.name() && !mark.is_error())
+      return std::to_string(mark.passed() ? graded.part(i).points() : 0);
+  }
+  return "";
+}
+
+// A class in which no folder names a student has only the parts of such folders.
+Exercise exercise_of_class(const std::vector<Entry>& entries, const Exercise& exercise) {
+  const Grade* last = nullptr;
+  for (const Entry& entry : entries) {
+    if (!entry.grade.student().empty()) return exercise;
+    if (!entry.grade.mark().empty()) last = &entry.grade;
+  }
+  return last == nullptr ? exercise : exercise_of(*last, exercise);
+}
+
 // The schema allows properties only in a suite.
 void add_junit_case(const Json& part, JUnitSuite& suite) {
   JUnitCase& one = suite.cases.emplace_back(JUnitCase{.name = part.value("name", "")});
@@ -89,18 +116,22 @@ Json part_json(const Part& part, const Mark& mark, const MarkingOptions& options
 Json entry_json(const Entry& entry, const Assignment& assignment, const MarkingOptions& options) {
   const Grade& grade = entry.grade;
   Json tests = Json::array();
-  for (int i = 0; i < assignment.exercise.part_size(); ++i) {
+  const Exercise exercise = exercise_of(grade, assignment.exercise);
+  for (int i = 0; i < exercise.part_size(); ++i) {
     const Mark mark = mark_at(grade, i);
-    Json& test = tests.emplace_back(part_json(assignment.exercise.part(i), mark, options));
+    Json& test = tests.emplace_back(part_json(exercise.part(i), mark, options));
     if (mark.is_error()) test.update({{"status", "error"}, {"points", nullptr}});
   }
-  return {{"name", entry.name},
-          {"path", entry.path.string()},
-          {"status", status_word(grade)},
-          {"points", has_points(grade) ? Json(points_of(grade, assignment.exercise)) : Json()},
-          {"language", grade.language()},
-          {"reason", grade.reason()},
-          {"tests", tests}};
+  Json json{{"name", entry.name},
+            {"path", entry.path.string()},
+            {"status", status_word(grade)},
+            {"points", has_points(grade) ? Json(points_of(grade, assignment.exercise)) : Json()},
+            {"language", grade.language()},
+            {"reason", grade.reason()},
+            {"tests", tests}};
+  if (assignment.exercise.per_student())
+    json.update({{"student", grade.student()}, {"warning", entry.warning}});
+  return json;
 }
 
 std::string grades_as_junit(const Json& suites) {
@@ -113,34 +144,35 @@ std::string grades_as_junit(const Json& suites) {
 }
 
 std::string grades_as_csv(const std::vector<Entry>& entries, const Assignment& assignment) {
-  const Exercise& exercise = assignment.exercise;
+  const Exercise exercise = exercise_of_class(entries, assignment.exercise);
+  const bool has_students = assignment.exercise.per_student();
   std::string text = "\xEF\xBB\xBFname,status,points,max_points,";
   for (const Part& part : exercise.part()) text += csv_text_cell("part " + part.name()) + ',';
-  text += "language,reason\r\n";
+  text += has_students ? "language,reason,student,warning\r\n" : "language,reason\r\n";
   for (const Entry& entry : entries) {
     const Grade& grade = entry.grade;
-    text += fmt::format("{},{},{},{},", csv_text_cell(entry.name), status_word(grade),
-                        has_points(grade) ? std::to_string(points_of(grade, exercise)) : "",
-                        assignment.max_points());
-    for (int i = 0; i < exercise.part_size(); ++i) {
-      const Mark mark = mark_at(grade, i);
-      if (!mark.is_error()) text += std::to_string(mark.passed() ? exercise.part(i).points() : 0);
-      text += ',';
-    }
-    // A spreadsheet that splits at semicolons would begin a cell in the middle of a learner's text.
-    std::string reason = printable(grade.reason());
-    std::replace(reason.begin(), reason.end(), ';', ',');
-    text += fmt::format("{},{}\r\n", csv_text_cell(grade.language()), csv_text_cell(reason));
+    text +=
+        fmt::format("{},{},{},{},", csv_text_cell(entry.name), status_word(grade),
+                    has_points(grade) ? std::to_string(points_of(grade, assignment.exercise)) : "",
+                    assignment.max_points());
+    const Exercise graded = exercise_of(grade, assignment.exercise);
+    for (const Part& part : exercise.part()) text += csv_points_cell(grade, graded, part) + ',';
+    text += csv_text_cell(grade.language()) + ',' + csv_line_cell(grade.reason());
+    if (has_students)
+      text += ',' + csv_line_cell(grade.student()) + ',' + csv_line_cell(entry.warning);
+    text += "\r\n";
   }
   return text;
 }
 
-std::string grade_for_gradescope(const Grade& grade, const Assignment& assignment,
+std::string grade_for_gradescope(const Entry& entry, const Assignment& assignment,
                                  const MarkingOptions& options) {
+  const Grade& grade = entry.grade;
   Json tests = Json::array();
-  for (int i = 0; i < assignment.exercise.part_size(); ++i) {
+  const Exercise exercise = exercise_of(grade, assignment.exercise);
+  for (int i = 0; i < exercise.part_size(); ++i) {
     const Mark mark = mark_at(grade, i);
-    const Json part = part_json(assignment.exercise.part(i), mark, options);
+    const Json part = part_json(exercise.part(i), mark, options);
     std::string output = mark.passed() ? "" : fmt::format("{}: {}\n", mark.check(), mark.message());
     if (part.contains("seed")) output += fmt::format("seed {}\n", mark.seed());
     tests.push_back({{"name", part["name"]},
@@ -149,9 +181,12 @@ std::string grade_for_gradescope(const Grade& grade, const Assignment& assignmen
                      {"status", mark.passed() ? "passed" : "failed"},
                      {"output", printable_lines(output + mark.explanation())}});
   }
+  std::string summary = printable(grade.reason());
+  if (!entry.warning.empty())
+    summary += (summary.empty() ? "warning: " : "\nwarning: ") + printable(entry.warning);
   // By default Gradescope renders the top-level output as HTML.
   return dump({{"score", points_of(grade, assignment.exercise)},
-               {"output", printable(grade.reason())},
+               {"output", summary},
                {"output_format", "text"},
                {"test_output_format", "text"},
                {"test_name_format", "text"},

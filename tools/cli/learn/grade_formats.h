@@ -22,8 +22,8 @@ std::string grades_as_junit(const Json& suites);
 // could take for a formula, a number or a date, and each that begins with an apostrophe.
 std::string grades_as_csv(const std::vector<Entry>& entries, const Assignment& assignment);
 
-// `grade` must have points.
-std::string grade_for_gradescope(const Grade& grade, const Assignment& assignment,
+// The entry's grade must have points.
+std::string grade_for_gradescope(const Entry& entry, const Assignment& assignment,
                                  const MarkingOptions& options);
 
 }  // namespace seedbed::learn

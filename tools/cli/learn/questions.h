@@ -1,36 +1,38 @@
-// Questions: an exercise in which a given run is analyzed. No answer is stored: the run is repeated
-// in a scratch folder, and the answers come from the commands that the learner uses.
+// Questions: an exercise in which a given run is analyzed, and the learner fills in an answer sheet.
 #pragma once
 
 #include <filesystem>
 #include <map>
-#include <set>
 #include <string>
 
 #include "tools/cli/learn/course.h"
+#include "tools/cli/learn/variant.h"
 
 namespace seedbed::learn {
 
-// Writes the files that the questions are about.
-void prepare_run(const Course& course, const Exercise& exercise,
-                 const std::filesystem::path& folder);
-// The questions, each with a line for its answer.
-std::string answer_sheet(const Exercise& exercise);
+// Blocks. Writes the answer sheet and the files that it is about into the attempt's folder.
+// Returns Variant::candidate().
+int write_questions(const Course& course, const Attempt& attempt);
+
+// What follows the colon in each line of an answer sheet, by the normalised name before it. Throws
+// ConfigError if the file is no plain text.
+std::map<std::string, std::string> read_answers(const std::filesystem::path& file);
 
 class Questions {
  public:
+  // Blocks.
   Questions(const Course& course, const Attempt& attempt);
 
-  Mark mark(const Part& part) const;
+  // Blocks.
+  Mark mark(const Part& part);
 
  private:
-  // Returns the correct answers: several if rows tie.
-  std::set<std::string> look_up(const Answer& answer) const;
+  // A sentence that says why the part's answer does not count. Empty if it is right.
+  std::string objection_to_part(const Part& part);
 
-  const Course& course_;
   const Exercise& exercise_;
   std::map<std::string, std::string> given_;
-  ScratchFolder scratch_;
+  Variant variant_;
 };
 
 }  // namespace seedbed::learn

@@ -87,20 +87,20 @@ int list_exercises(const Course& course, bool json) {
 }
 
 void write_attempt(const Course& course, const Attempt& attempt) {
-  write_text(attempt.folder / "README.md", read_text(attempt.exercise_folder / "README.md"));
+  Submission submission;
   if (attempt.has_program()) {
     write_program(course, attempt);
   } else if (attempt.exercise.design()) {
     write_text(attempt.source(), read_text(attempt.exercise_folder / kDesignFile));
   } else {
-    write_text(attempt.source(), answer_sheet(attempt.exercise));
-    prepare_run(course, attempt.exercise, attempt.folder);
+    submission.set_candidate(write_questions(course, attempt));
   }
+  write_text(attempt.folder / "README.md", read_text(attempt.exercise_folder / "README.md"));
   if (!attempt.in_course) copy_exercise(course, attempt, attempt.folder / kCopyFolder);
-  Submission submission;
   submission.set_exercise(attempt.name);
   submission.set_language(attempt.language_name);
   submission.set_has_copy(!attempt.in_course);
+  submission.set_student(attempt.student);
   write_message(attempt.folder / kSubmissionFile, submission);
 }
 
@@ -116,13 +116,13 @@ int write_handout(const Course& course, const Assignment& assignment,
   return kExitExpected;
 }
 
-int start_exercise(const Course& course, const Assignment& assignment,
-                   const std::optional<std::string>& language,
+int start_exercise(const Course& course, const Assignment& assignment, const StartOptions& options,
                    const std::filesystem::path& folder) {
   const auto& allowed = assignment.exercise.language();
-  const Attempt attempt = course.attempt(
-      assignment, language_meant(language.value_or(allowed.empty() ? "python" : allowed[0])),
-      folder);
+  Attempt attempt = course.attempt(
+      assignment,
+      language_meant(options.language.value_or(allowed.empty() ? "python" : allowed[0])), folder);
+  if (options.student) attempt.set_student(*options.student);
   if (is_occupied(folder)) {
     const bool is_attempt = std::filesystem::exists(folder / kSubmissionFile);
     throw ConfigError(fmt::format(
@@ -136,6 +136,10 @@ int start_exercise(const Course& course, const Assignment& assignment,
   page.paragraph(2, opening_of(read_text(folder / "README.md")));
   page.blank();
   page.item("written", files_in(folder));
+  if (!attempt.student.empty()) {
+    page.item("student", attempt.student +
+                             (options.student ? "" : " (in a course, start with --student WHO)"));
+  }
   page.verbatim("read", (folder / "README.md").string());
   page.verbatim("edit", attempt.source().string());
   page.item("next:", "# tests your work each time that you save it");

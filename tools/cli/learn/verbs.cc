@@ -43,6 +43,17 @@ void add_grade_options(CLI::App& grade, LearnArguments& arguments) {
               "--exercise", arguments.exercise,
               "Grade all submissions against this exercise: its name, or the teacher's folder")
           ->type_name("NAME");
+  CLI::Option* student =
+      grade
+          .add_option("--student", arguments.student,
+                      "Reject the submission unless it answers the questions of this student")
+          ->type_name("WHO")
+          ->needs(exercise);
+  grade
+      .add_flag("--match-names", arguments.grade.match_names,
+                "Reject each submission whose student is not the name of its folder")
+      ->needs(exercise)
+      ->excludes(student);
   add_marking_options(grade, arguments, exercise);
   start_group(grade, "Output");
   grade.add_flag("--reveal", arguments.grade.batch.marking.record,
@@ -91,6 +102,10 @@ void add_words(CLI::App& verb, LearnArguments& arguments) {
       .add_option("--lang", arguments.language,
                   "The language of the starter code (seedbed learn list) [python]")
       ->type_name("L");
+  start
+      .add_option("--student", arguments.student,
+                  "Your name or id, which selects your own run and questions [practice]")
+      ->type_name("WHO");
   start.add_option("--dir", arguments.folder, "The folder to create [NAME]")->type_name("DIR");
   for (CLI::App* word : {&watch, &hint})
     word->add_option("DIR", arguments.folder, "The folder of your solution [.]");

@@ -13,9 +13,13 @@
 namespace seedbed::learn {
 
 // start.cc
+struct StartOptions {
+  std::optional<std::string> language;
+  std::optional<std::string> student;
+};
 int list_exercises(const Course& course, bool json);
-int start_exercise(const Course& course, const Assignment& assignment,
-                   const std::optional<std::string>& language, const std::filesystem::path& folder);
+int start_exercise(const Course& course, const Assignment& assignment, const StartOptions& options,
+                   const std::filesystem::path& folder);
 // Makes the learner's folder, and prints nothing.
 void write_attempt(const Course& course, const Attempt& attempt);
 int write_handout(const Course& course, const Assignment& assignment,
@@ -31,6 +35,8 @@ struct GradeOptions {
   bool json = false;
   std::optional<std::string> junit;
   // Only for a class.
+  std::optional<std::string> student;  // whose questions the one submission must answer
+  bool match_names = false;            // each must answer those of the name of its folder
   std::optional<std::string> csv;
   std::optional<std::string> gradescope;
 };
