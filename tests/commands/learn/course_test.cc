@@ -84,13 +84,14 @@ TEST_F(Learn, WhatDoesNotBuildOrTakesTheSimulatorAlongGetsAGrade) {
 }
 
 TEST_F(Learn, AnswersAreReadAsPeopleSaveThem) {
-  learn("start where-is-state --dir work");
+  shell.run("mkdir work");
+  shell.write("work/learn.textproto", "exercise: 'where-is-state'");
   shell.write("work/answers.txt",
               "\xEF\xBB\xBF"
               "Fullest = \"N4\"  # I think\r\n\r\ncapacity:12 909\r\n");
   EXPECT_EQ(learn("grade work --json").json()["points"], 70);
-  shell.write("work/answers.txt", std::string("\xFF\xFEw\0", 4));
-  EXPECT_TRUE(is_one_error(learn("grade work").err, "UTF-16"));
+  shell.write("work/answers.txt", std::string("\0\0\0\0\1", 5));
+  EXPECT_TRUE(is_one_error(learn("grade work").err, "no text"));
 }
 
 class Design : public Learn {
