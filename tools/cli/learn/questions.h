@@ -1,4 +1,4 @@
-// Questions: an exercise in which a given run is analyzed, and the learner fills in an answer sheet.
+// Questions: an exercise in which the learner analyzes a run, and fills in an answer sheet.
 #pragma once
 
 #include <filesystem>
