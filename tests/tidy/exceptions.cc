@@ -27,7 +27,7 @@ const std::vector<Exception>& exceptions() {
       {"sim/run/scenario_text.cc", "sentence-search", "protobuf's parser reports only sentences"},
       {"sim/report/logs/key_events.cc", "sentence-search",
        "chooses the words that an excerpt marks"},
-      {"tools/cli/learn/marking.cc", "sentence-search", "an exercise's `says` asks for that"},
+      {"sim/learn/marks.cc", "sentence-search", "an exercise's `says` asks for that"},
       {"sim/check/checker.h", "packed-evidence", "declares the released function"},
       {"sim/run/verdict.cc", "packed-evidence", "joins the tallies of a run's checkers"},
       {"sim/explore/campaign/campaign.cc", "packed-evidence", "adds the counts of equal names"},

@@ -170,6 +170,10 @@ std::vector<Layer> layers_above_sim() {
       {"protocols/parts/crypto/", {}, {"sodium.h"}},
       // What else a protocol's file may include depends on its part: see protocol_parts().
       {"protocols/", {}, {"boost/container/", "fmt/", "google/protobuf/"}},
+      // The grader of the static site.
+      {"tools/wasm/grader/",
+       {"sim/", "protocols/maelstrom/spec.h", "tools/wasm/grader/"},
+       {"google/protobuf/"}},
       // The simulator of the static site.
       {"tools/wasm/",
        {"sim/play/", "sim/run/", "sim/report/", "sim/explore/", "sim/child/secrets/", "sim/core/",
