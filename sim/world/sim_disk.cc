@@ -378,8 +378,10 @@ Result<std::string> SimDisk::read_file(const std::string& path, uint64_t offset,
   if (fails_to_read(operation)) return Error::kIo;
   const Inode* inode = find(path);
   if (inode == nullptr) return Error::kNotFound;
-  if (offset >= inode->content.cached().size()) return std::string();
-  std::string bytes(inode->content.cached().substr(offset, size));
+  const std::string_view content = inode->content.cached();
+  if (offset >= content.size()) return std::string();
+  // In a browser, a size_t has only 32 bits.
+  std::string bytes(content.substr(offset, std::min<uint64_t>(size, content.size())));
   const uint64_t elsewhere = scheduler_.choices().fault(sites::kMisdirectedRead, scope_, operation,
                                                         odds_.misdirected_read);
   if (elsewhere != 0 && !bytes.empty()) mix_up(bytes, *inode, offset, operation);

@@ -20,7 +20,8 @@ using Values = std::map<Json, std::optional<Json>>;
 
 void serve_keys(Endpoint& service, const Endpoint::Handler& handler) {
   // By reference, because the three types share the handler's state.
-  for (const char* type : {"read", "write", "cas"}) service.on(type, std::cref(handler));
+  for (const char* type : {"read", "write", "cas"})
+    service.on(type, [&handler](const Request& request) { return handler(request); });
   service.run_as_service();
 }
 

@@ -29,6 +29,7 @@ LIBRARY = "seedbed.py"
 MAX_OUTPUT = 16 << 20  # in one step, as in ChildLimits
 KEPT_ERRORS = 16 << 10
 SEPARATOR = "\x1e"
+ERRORS_OF_A_BROWSER = (errno.ENOSYS, errno.ENOTSUP, errno.EACCES)
 RANDOM = vars(random)["__loader__"].get_code("random")
 
 
@@ -161,7 +162,7 @@ class Incarnation:
         self.ending = ("exit", f"exited with status {status & 255}")
         if isinstance(error, ModuleNotFoundError):
             self.obstacle = f"imports {error.name}"
-        if isinstance(error, OSError) and error.errno in (errno.ENOSYS, errno.ENOTSUP, errno.EACCES):
+        if isinstance(error, OSError) and error.errno in ERRORS_OF_A_BROWSER:
             self.obstacle = "needs an operating system"
 
 
