@@ -15,6 +15,8 @@
 #include "protocols/raft/spec_group.h"
 #include "sim/check/payload.h"
 #include "sim/check/replicas/work_meter.h"
+#include "sim/core/stored_values.h"
+#include "sim/run/account_view.h"
 #include "sim/run/components/numbered_roles.h"
 #include "sim/run/options.h"
 #include "sim/run/progress/timing.h"
@@ -98,6 +100,24 @@ std::vector<NodeId> entry_servers(const Setup& setup, const Operation& operation
   const Layout layout = layout_of(setup);
   return layout.members(partition_of(home_key(operation), layout.partitions()));
 }
+
+std::vector<NodeId> keepers_of(const Setup& setup, std::string_view account) {
+  const Layout layout = layout_of(setup);
+  return layout.members(partition_of(account, layout.partitions()));
+}
+
+// No event has the content of a checkpoint, so a server's balances are unknown after it begins one.
+std::vector<BalanceChange> balances_in(const TraceEvent& event) {
+  if (payload_as<wire::Began>(event) != nullptr) return {BalanceChange()};
+  std::vector<BalanceChange> changes;
+  if (const auto* executed = payload_as<wire::Executed>(event)) {
+    for (const wire::Value& change : executed->changes())
+      changes.push_back({.account = change.key(), .balance = decode_number(change.value())});
+  }
+  return changes;
+}
+
+const AccountView kAccounts("calvin", keepers_of, [] { return BalanceReader(balances_in); });
 
 // Safety holds however many servers fail. Progress needs a majority of each partition's servers.
 Tolerance survives(const Setup& setup) {

@@ -36,7 +36,8 @@ std::string content(const TraceEvent& event) {
 
 std::string caption(const TraceEvent& event) {
   const auto* leads = payload_as<wire::Leads>(event);
-  return leads == nullptr ? "" : fmt::format("LEADS {}", leads->token());
+  if (leads == nullptr) return "";
+  return leads->token() == 1 ? "in charge" : fmt::format("in charge, token {}", leads->token());
 }
 
 }  // namespace seedbed::saga

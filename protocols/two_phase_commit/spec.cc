@@ -6,6 +6,7 @@
 
 #include "protocols/parts/replicated/placement.h"
 #include "protocols/raft/spec_group.h"
+#include "protocols/two_phase_commit/balances.h"
 #include "protocols/two_phase_commit/calls.h"
 #include "protocols/two_phase_commit/checks/cleanup.h"
 #include "protocols/two_phase_commit/checks/decisions.h"
@@ -339,10 +340,19 @@ std::optional<bool> leads(const TraceEvent& event) {
 
 std::string caption(const TraceEvent& event) {
   if (const auto* opened = payload_as<wire::Opened>(event)) {
-    return fmt::format("OPEN {}", opened->incarnation());
+    return opened->incarnation() == 1 ? "ready"
+                                      : fmt::format("ready, incarnation {}", opened->incarnation());
   }
   return {};
 }
+
+std::vector<NodeId> keepers_of(const Setup& setup, std::string_view account) {
+  const Roles roles = roles_for(setup);
+  if (roles.are_groups()) return {};
+  return {roles.participants[home_of(account, roles.participants.size())]};
+}
+
+const AccountView kAccounts("two_phase_commit", keepers_of, make_balance_reader);
 
 std::vector<ContinuationSpec> continuations() {
   return {
