@@ -22,6 +22,12 @@ Json update_for(Session& session, std::string_view name, const Json& request) {
 Answer answer_request(Session& session, std::string_view name, std::string_view body) {
   if (name == "reproducer") return {.body = session.reproducer_text()};
   if (name == "page") return {.body = session.offline_page()};
+  if (name == "puzzle") {
+    return answer_with([&] {
+      session.open_next_puzzle(text_field(parse_request(body), "name"));
+      return json_text(session.title());
+    });
+  }
   if (name != "events" && name != "preview" && name != "act")
     return refused(404, "There is no request of that name.");
   return answer_with([&] { return json_text(update_for(session, name, parse_request(body))); });

@@ -51,6 +51,15 @@ std::string text_of_choice(const RequestChoice& choice) {
                                         : to_string(operation);
 }
 
+Json accounts_of(const Operation& operation) {
+  Json list = Json::array();
+  const bool is_transfer = operation.function == kTransfer;
+  for (const std::string& account :
+       is_transfer ? std::vector{operation.key, operation.argument} : operation.accounts)
+    list.push_back(printable(account));
+  return list;
+}
+
 }  // namespace
 
 Json listed_requests(const PlayedRun& run) {
@@ -78,6 +87,7 @@ Json offered_requests(const PlayedRun& run) {
     list.push_back({{"function", choice.operation.function},
                     {"subject", choice.subject},
                     {"text", printable(text_of_choice(choice))},
+                    {"accounts", accounts_of(choice.operation)},
                     {"servers", std::move(servers)}});
   }
   return list;

@@ -1,4 +1,4 @@
-// The page that plays a run. Its data says whether its session is in a server or in a worker.
+// The page that plays a run. tools/wasm/write_site.mjs fills the same page for the static site.
 #pragma once
 
 #include <string>
@@ -12,7 +12,7 @@ namespace seedbed {
 // The content of web/dist/play.html. The build generates the definition.
 std::string_view play_template();
 
-// `data` is a `PlayData` of web/src/play/requests.ts, or a `SiteData` of web/src/site/data.ts.
+// `data` is a `PlayData` of web/src/play/requests.ts.
 inline std::string live_page_html(const play::Json& data) {
   return page_html(play_template(), data);
 }

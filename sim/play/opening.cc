@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "sim/play/actions.h"
+#include "sim/play/puzzles.h"
 #include "sim/run/defaults.h"
 #include "sim/run/plan/subject.h"
 #include "sim/run/roles/setup_phase.h"
@@ -68,13 +69,14 @@ Opening open_reproducer(Runner& runner, const Reproducer& stored, const OpeningO
                  options);
 }
 
-Opening open_puzzle(Runner& runner, const Puzzle& puzzle, Scenario scenario,
+Opening open_puzzle(Runner& runner, const Puzzle& puzzle, const Puzzles& all, Scenario scenario,
                     OpeningOptions options) {
   if (!puzzle.mutant().empty()) set_mutant(scenario, puzzle.mutant());
   set_fields(scenario, std::vector<std::string>(puzzle.set().begin(), puzzle.set().end()));
   options.quiet_start = puzzle.quiet_start();
   Opening opening = open_scenario(runner, scenario, puzzle.seed(), options);
   opening.puzzle = puzzle;
+  if (const Puzzle* next = puzzle_after(all, puzzle)) opening.next_puzzles = {*next};
   return opening;
 }
 

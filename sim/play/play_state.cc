@@ -103,6 +103,7 @@ Json play_state(const PlayedRun& run, const std::optional<Puzzle>& puzzle) {
              {"faults", play_faults(faults)},
              {"requests", listed_requests(run)},
              {"request_choices", offered_requests(run)},
+             {"accounts", run.accounts().listed()},
              {"clients_wait", run.wanted().script.clients_wait()},
              {"notes", Json::array()},
              {"mutant", scenario.mutant},

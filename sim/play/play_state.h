@@ -17,7 +17,8 @@ std::optional<EventIndex> failure_event(const PlayedRun& run);
 // The `PlayFault`s of web/src/play/requests.ts.
 Json play_faults(const std::vector<ListedFault>& faults);
 
-// The `PlayState` of web/src/play/requests.ts, without `version` and `can_undo`.
+// The `PlayState` of web/src/play/requests.ts, without the fields that the session adds:
+// `version`, `can_undo`, `tour` and `next_puzzles`.
 Json play_state(const PlayedRun& run, const std::optional<Puzzle>& puzzle);
 
 }  // namespace seedbed::play

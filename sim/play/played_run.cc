@@ -46,7 +46,10 @@ const StoredEvent* first_event_about(const ReportInput& run, EventKind kind, uin
 }
 
 PlayedRun::PlayedRun(Runner& runner, Reproducer wanted, const Host& host)
-    : wanted_(std::move(wanted)), recorded_(wanted_), log_(*wanted_.scenario.protocol) {
+    : wanted_(std::move(wanted)),
+      recorded_(wanted_),
+      log_(*wanted_.scenario.protocol),
+      accounts_(wanted_) {
   result_ = record_run(runner, wanted_.scenario, wanted_.seed, {.revision = host.revision},
                        [this](std::string_view bytes) { trace_ += bytes; },
                        {.script = &wanted_.script, .log_choices = true});
@@ -76,6 +79,7 @@ void PlayedRun::read_trace() {
   TraceReader reader(trace_, "the trace of the run");
   for (TraceEvent event; reader.next(&event);) {
     log_.on_event(event);
+    accounts_.on_event(event);
     steps_.push_back({.hash = hash_of_event(event, reader.payload_bytes()),
                       .time = event.time,
                       .id = event.id,

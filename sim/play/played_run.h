@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "sim/explore/reproducer/reproducer.h"
+#include "sim/play/accounts.h"
 #include "sim/play/host.h"
 #include "sim/report/event_log.h"
 #include "sim/report/report.h"
@@ -42,6 +43,7 @@ class PlayedRun {
   const RunResult& result() const { return result_; }
   const ReportInput& input() const { return *input_; }
   const std::string& trace() const { return trace_; }
+  const Accounts& accounts() const { return accounts_; }
 
   Time end_of_faults() const;
   EventIndex last_event() const { return EventIndex{steps_.size()}; }
@@ -77,6 +79,7 @@ class PlayedRun {
   RunResult result_;
   std::string trace_;
   EventLog log_;
+  Accounts accounts_;
   std::unique_ptr<ReportInput> input_;
   std::vector<Step> steps_;                                       // event 1 comes first
   std::map<std::string, std::vector<const StoredEvent*>> sends_;  // by scope

@@ -47,6 +47,10 @@ bool meets(const TraceEvent& event, const Condition& condition, const ReportInpu
          std::all_of(condition.field().begin(), condition.field().end(), holds);
 }
 
+std::string_view system_of(const Puzzle& puzzle) {
+  return std::string_view(puzzle.scenario()).substr(0, puzzle.scenario().find('/'));
+}
+
 }  // namespace
 
 Puzzles parse_puzzles(std::string_view text, std::string_view place) {
@@ -65,6 +69,20 @@ Puzzle find_puzzle(const Puzzles& puzzles, std::string_view name, std::string_vi
     names.push_back(puzzle.name());
   }
   throw ConfigError(unknown_name("puzzle", name, names, listing));
+}
+
+const Puzzle* puzzle_after(const Puzzles& puzzles, const Puzzle& puzzle) {
+  std::vector<const Puzzle*> order;
+  for (const Puzzle& one : puzzles.puzzle()) {
+    const auto is_later = [&](const Puzzle* other) {
+      return one.warm_up() && !other->warm_up() && system_of(*other) == system_of(one);
+    };
+    order.insert(std::ranges::find_if(order, is_later), &one);
+  }
+  for (size_t i = 1; i < order.size(); ++i) {
+    if (order[i - 1]->name() == puzzle.name()) return order[i];
+  }
+  return nullptr;
 }
 
 std::vector<EventIndex> conditions_met(const Puzzle& puzzle, const PlayedRun& run) {

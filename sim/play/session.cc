@@ -20,11 +20,57 @@ namespace {
 constexpr uint64_t kStretchEvents = 1000;
 constexpr size_t kMaxUndos = 200;
 
+Json tour_json(const RehearsedTour& tour, size_t position) {
+  Json steps = Json::array();
+  for (const RehearsedStep& step : tour.steps) {
+    steps.push_back({{"say", step.say},
+                     {"press", step.press},
+                     {"node", step.node},
+                     {"request", step.request},
+                     {"time_us", page_microseconds(step.time)}});
+  }
+  return {{"title", tour.title}, {"steps", std::move(steps)}, {"position", position}};
+}
+
+bool is_step(const Json& action) { return text_field(action, "kind") == "step"; }
+
 }  // namespace
 
 Session::Session(Runner& runner, Opening opening, Host host)
-    : runner_(runner), host_(std::move(host)), puzzle_(std::move(opening.puzzle)) {
-  adopt(std::make_unique<PlayedRun>(runner_, std::move(opening.reproducer), host_));
+    : runner_(runner), host_(std::move(host)) {
+  begin(std::move(opening));
+}
+
+void Session::begin(Opening opening) {
+  auto run = std::make_unique<PlayedRun>(runner_, std::move(opening.reproducer), host_);
+  puzzle_ = std::move(opening.puzzle);
+  tour_ = std::move(opening.tour);
+  next_puzzles_ = std::move(opening.next_puzzles);
+  step_ = 0;
+  undos_.clear();
+  adopt(std::move(run));
+}
+
+void Session::open_next_puzzle(const std::string& name) {
+  const auto has_name = [&](const Puzzle& puzzle) { return puzzle.name() == name; };
+  if (!host_.open_puzzle || std::ranges::none_of(next_puzzles_, has_name))
+    throw ConfigError("This run does not lead to that puzzle. Reload the page.");
+  begin(host_.open_puzzle(name));
+}
+
+// The sentences of a tour hold for its own runs only, so each step has its run, whatever the page
+// has done before.
+Json Session::go_to_step(PagePosition position, const Json& action, Time shown) {
+  if (!tour_) throw ConfigError("This run has no tour.");
+  const auto step = static_cast<size_t>(integer_field(action, "step"));
+  if (step >= tour_->steps.size()) throw ConfigError("The tour has no such step.");
+  EventIndex kept = position.version == version_ ? position.after : kNoEvent;
+  const bool has_same_run = step == step_ + 1 && tour_->steps[step_].press.empty();
+  if (!has_same_run) kept = std::min(kept, apply({.reproducer = tour_->steps[step].reproducer}));
+  step_ = step;
+  Json update = update_after(std::min(kept, run_->last_event()));
+  update["time_us"] = page_microseconds(std::min(shown, tour_->steps[step].time));
+  return update;
 }
 
 Json Session::events(PagePosition position) {
@@ -36,6 +82,7 @@ Edit Session::edit_of(PagePosition position, const Json& action, Time shown) con
   if (position.version != version_)
     throw ConfigError("Another page has changed the run. Reload this one.");
   const std::string kind = text_field(action, "kind");
+  if (tour_) throw ConfigError("A tour takes only its own steps.");
   const bool is_undo = kind == "undo";
   if (is_undo && undos_.empty()) throw ConfigError("There is no action to undo.");
   if (puzzle_ && kind == "mutant") throw ConfigError("The planted bug of a puzzle is fixed.");
@@ -44,6 +91,7 @@ Edit Session::edit_of(PagePosition position, const Json& action, Time shown) con
 }
 
 Json Session::preview(PagePosition position, const Json& action, Time shown) {
+  if (is_step(action)) return nullptr;
   const Edit edit = edit_of(position, action, shown);
   const Scenario& scenario = run_->wanted().scenario;
   // A program's past may differ, and repeating it would take about as long as the action.
@@ -58,6 +106,7 @@ Json Session::preview(PagePosition position, const Json& action, Time shown) {
   if (!preview.shows_action()) return nullptr;
   Json update{{"play", previewed_state(edit, preview, kept)},
               {"kept", number(kept)},
+              {"balances", Json::array()},
               {"time_us", page_microseconds(edit.shown)}};
   update["play"]["can_undo"] = text_field(action, "kind") != "undo" || undos_.size() > 1;
   const bool has_failed = update["play"]["failure_event"] != 0;
@@ -86,6 +135,7 @@ Json Session::previewed_state(const Edit& edit, const Preview& preview, EventInd
 }
 
 Json Session::act(PagePosition position, const Json& action, Time shown) {
+  if (is_step(action)) return go_to_step(position, action, shown);
   const Edit edit = edit_of(position, action, shown);
   Edit undo{
       .reproducer = run_->wanted(), .unchanged_before = edit.unchanged_before, .shown = shown};
@@ -121,6 +171,10 @@ void Session::adopt(std::unique_ptr<PlayedRun> run) {
   run_ = std::move(run);
   state_ = play_state(*run_, puzzle_);
   state_["version"] = ++version_;
+  state_["tour"] = nullptr;
+  state_["next_puzzles"] = Json::array();
+  for (const Puzzle& puzzle : next_puzzles_)
+    state_["next_puzzles"].push_back({{"name", puzzle.name()}, {"title", puzzle.title()}});
 }
 
 Json Session::update_after(EventIndex kept) {
@@ -128,6 +182,8 @@ Json Session::update_after(EventIndex kept) {
   const bool has_verdict = last >= failure_event(*run_).value_or(run_->last_event());
   Json update{{"play", state_}, {"kept", number(kept)}, {"time_us", nullptr}};
   update["play"]["can_undo"] = !undos_.empty();
+  if (tour_) update["play"]["tour"] = tour_json(*tour_, step_);
+  update["balances"] = run_->accounts().changes(kept, last);
   update["run"] = stretches_->stretch({.after = kept, .last = last, .has_verdict = has_verdict});
   return masked(std::move(update));
 }

@@ -40,11 +40,17 @@ class Session {
   // no quick way to them. Throws as edit_for() does.
   Json preview(PagePosition position, const Json& action, Time shown);
 
+  // Blocks. Goes on with one of the puzzles that the page offers next. Throws ConfigError.
+  void open_next_puzzle(const std::string& name);
+
   std::string title() const;
   std::string reproducer_text() const;
   std::string offline_page() const;
 
  private:
+  void begin(Opening opening);
+  // Blocks. Changes to the run of that step of the tour.
+  Json go_to_step(PagePosition position, const Json& action, Time shown);
   Edit edit_of(PagePosition position, const Json& action, Time shown) const;
   Json previewed_state(const Edit& edit, const Preview& preview, EventIndex kept) const;
   // Returns the last event that has not changed.
@@ -56,6 +62,9 @@ class Session {
   Runner& runner_;
   const Host host_;
   std::optional<Puzzle> puzzle_;
+  std::optional<RehearsedTour> tour_;
+  size_t step_ = 0;  // of tour_
+  std::vector<Puzzle> next_puzzles_;
   std::unique_ptr<PlayedRun> run_;
   std::unique_ptr<RunStretches> stretches_;  // of run_
   Json state_;                               // of run_

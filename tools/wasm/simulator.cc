@@ -4,7 +4,7 @@
 //   open         an `Opening` of web/src/play/requests.ts, with the texts of its files -> the title
 //   catalogue    {puzzles: TEXT} -> the protocols and the puzzles, for the start page
 //   describe     {name, text} -> the protocol and the description of that scenario
-//   start        the data of the start page -> its HTML
+//   tour         {tour: PLACE, tour_text} -> the title and the scenario of that tour
 //   hash         {name, text, seed} -> the trace hash of that scenario's run
 #include <fmt/format.h>
 
@@ -15,9 +15,9 @@
 
 #include "protocols/registry.h"
 #include "sim/play/answers.h"
-#include "sim/play/live_page.h"
 #include "sim/play/puzzles.h"
 #include "sim/play/request_fields.h"
+#include "sim/play/tours.h"
 #include "sim/run/plan/nodes.h"
 
 namespace seedbed::play {
@@ -57,13 +57,29 @@ void change(Scenario& scenario, const Json& request) {
     throw ConfigError(fmt::format("In a browser, a run can have {} nodes.", kMaxNodes));
 }
 
+TourFile tour_in(const Json& request) {
+  return {text_field(request, "tour_text"), text_field(request, "tour")};
+}
+
+// The worker leaves out the text of a scenario that the site lacks.
+TourLibrary library_in(const Json& request) {
+  const auto scenario = [&request](const std::string& name) {
+    if (!request.contains("text"))
+      throw ConfigError(fmt::format("this site has no scenario '{}'", name));
+    return parse_scenario(text_field(request, "text"), name, name, protocols());
+  };
+  return {.scenario = scenario, .puzzles = puzzles_in(request)};
+}
+
 Opening opening_of(Runner& runner, const Json& request) {
   const OpeningOptions options{.quiet_start = flag_field(request, "quiet_start"),
                                .max_events = kMaxEvents};
+  if (request.contains("tour"))
+    return open_tour(runner, tour_in(request), library_in(request), options);
   if (request.contains("puzzle")) {
-    const Puzzle puzzle =
-        find_puzzle(puzzles_in(request), text_field(request, "puzzle"), "the start page");
-    return open_puzzle(runner, puzzle, scenario_in(request), options);
+    const Puzzles all = puzzles_in(request);
+    const Puzzle puzzle = find_puzzle(all, text_field(request, "puzzle"), "the start page");
+    return open_puzzle(runner, puzzle, all, scenario_in(request), options);
   }
   if (flag_field(request, "is_reproducer")) {
     Reproducer stored =
@@ -80,6 +96,11 @@ std::string describe_scenario(const Json& request) {
   const Scenario scenario = scenario_in(request);
   return json_text(
       {{"protocol", scenario.protocol->name}, {"description", scenario.data.description()}});
+}
+
+std::string describe_tour(const Json& request) {
+  const TourFile file = tour_in(request);
+  return json_text({{"title", file.tour().title()}, {"scenario", file.tour().scenario()}});
 }
 
 std::string catalogue(const Json& request) {
@@ -108,9 +129,9 @@ class Simulator {
     };
     if (name == "open") return with_request([this](const Json& request) { return open(request); });
     if (name == "hash") return with_request([this](const Json& request) { return hash(request); });
-    if (name == "start") return with_request(live_page_html);
     if (name == "catalogue") return with_request(catalogue);
     if (name == "describe") return with_request(describe_scenario);
+    if (name == "tour") return with_request(describe_tour);
     if (session_ == nullptr) return refused(409, "No run has been opened.");
     return answer_request(*session_, name, body);
   }

@@ -31,10 +31,23 @@ async function compileSimulator() {
 const simulator = compileSimulator().then((module) => startSimulator(loadProgram, module));
 simulator.catch(() => {}); // each request reports the failure
 
+const textOf = async (file) => (await download(file)).text();
+
+// A tour names its scenario, and the simulator says with its line if the site lacks that one.
+async function addTour(body) {
+  body.tour_text = await textOf(body.tour).catch(() => {
+    throw new Error(`This site has no tour ${body.tour}.`);
+  });
+  const { scenario = "" } = JSON.parse((await (await simulator)("tour", body)).body);
+  if (/^[\w-]+([/][\w-]+)*$/.test(scenario))
+    body.text = await textOf(`scenarios/${scenario}.textproto`).catch(() => undefined);
+}
+
 async function answer({ name, body }) {
   if (name === "open") {
-    body.text = await (await download(body.file)).text();
-    if (body.puzzle) body.puzzles = await (await download("puzzles.textproto")).text();
+    if (body.tour) await addTour(body);
+    else body.text = await textOf(body.file);
+    if (body.puzzle || body.tour) body.puzzles = await textOf("puzzles.textproto");
   }
   return (await simulator)(name, body);
 }

@@ -82,8 +82,19 @@ for (const { name } of protocols.filter(({ name }) => existsSync(join(root, "sce
     .flatMap((protocol) => protocol.bugs.map((bug) => publishBug(protocol.name, bug)));
   systems.push({ name, scenarios, bugs });
 }
-const data = { kind: "site", title: "Play", version, revision, manual, systems, puzzles };
-writeFileSync(join(site, "index.html"), await ask("start", data));
+
+const tours = [];
+const tourFolder = join(root, "exercises/tours");
+for (const file of readdirSync(tourFolder).filter((name) => name.endsWith(".textproto")).sort()) {
+  const tour = publish(join(tourFolder, file), `tours/${file}`);
+  const { title } = JSON.parse(await ask("tour", { tour, tour_text: read(tourFolder, file) }));
+  tours.push({ name: file.replace(/[.]textproto$/, ""), title });
+}
+const data = { kind: "site", title: "Play", version, revision, manual, systems, puzzles, tours };
+// The simulator has no copy of this page, which every visitor would download a second time.
+const packed = gzipSync(JSON.stringify(data), { level: 9 }).toString("base64");
+const page = read(root, "web/dist/play.html").replace("@PAGE_DATA@", packed);
+writeFileSync(join(site, "index.html"), page);
 writeFileSync(join(site, "puzzles.textproto"), puzzleText);
 writeFileSync(join(site, "licenses.txt"), licenses());
 const compressed = gzipSync(readFileSync(join(programs, "simulator.wasm")), { level: 9 });

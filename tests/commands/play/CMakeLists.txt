@@ -5,3 +5,4 @@ seedbed_python_suites(Play actions_test.py
   FULL Systems Students)
 seedbed_python_suites(Play server_test.py QUICK Access SLOW Limits)
 seedbed_python_suites(Play puzzles_test.py QUICK Listing SLOW Solutions FULL Odds)
+seedbed_python_suites(Play tours_test.py QUICK Files SLOW Steps Balances)

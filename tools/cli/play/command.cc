@@ -34,10 +34,14 @@ int serve_play(const PlayArguments& arguments, const Context& context) {
   play::Opening opening = play::opening_for(arguments, runner, context);
   for (const std::string& line : opening.left_out)
     fmt::print(stderr, "warning: this line does not fire, and is left out: {}\n", line);
+  const auto open_puzzle = [&](const std::string& name) {
+    return play::puzzle_named(name, runner, context);
+  };
   play::Session session(runner, std::move(opening),
                         {.revision = context.program.revision,
                          .program = context.called,
-                         .mask_secrets = mask_secrets_in});
+                         .mask_secrets = mask_secrets_in,
+                         .open_puzzle = open_puzzle});
   play::HttpServer server(port);
   play::Routes routes(session, server.port());
   const InterruptGuard guard;

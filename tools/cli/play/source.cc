@@ -3,7 +3,10 @@
 #include <fmt/format.h>
 
 #include <filesystem>
+#include <set>
 
+#include "sim/core/join.h"
+#include "sim/play/tours.h"
 #include "tools/cli/common/arguments.h"
 #include "tools/cli/common/reproducers.h"
 #include "tools/cli/learn/course.h"
@@ -27,14 +30,41 @@ Reproducer changed_reproducer(const PlayArguments& arguments, const Context& con
   return reproducer;
 }
 
+// The name of a built-in tour goes before that of a file, as `learn start raft` makes a folder raft.
+std::filesystem::path file_of_tour(const std::string& name, const Context& context) {
+  std::set<std::string> names;
+  for (const auto& entry :
+       std::filesystem::directory_iterator(learn::Course(context).root() / "exercises/tours")) {
+    if (entry.path().extension() != ".textproto") continue;
+    if (entry.path().stem() == name) return entry.path();
+    names.insert(entry.path().stem());
+  }
+  std::error_code ignored;
+  if (std::filesystem::is_regular_file(name, ignored)) return name;
+  throw ConfigError(fmt::format("--tour: '{}' is no file, and none of the tours {}", name,
+                                join_with(names, ", ")));
+}
+
+Opening tour_named(const std::string& name, Runner& runner, const Context& context) {
+  const std::filesystem::path file = file_of_tour(name, context);
+  const TourLibrary library{
+      .scenario = [&](const std::string& named) { return select(context, {}, named).scenario; },
+      .puzzles = learn::read_puzzles(context)};
+  return open_tour(runner, TourFile(learn::read_text(file), file.native()), library, {});
+}
+
 }  // namespace
+
+Opening puzzle_named(const std::string& name, Runner& runner, const Context& context) {
+  const Puzzle puzzle = learn::read_puzzle(context, name);
+  return open_puzzle(runner, puzzle, learn::read_puzzles(context),
+                     select(context, {}, puzzle.scenario()).scenario, {});
+}
 
 Opening opening_for(const PlayArguments& arguments, Runner& runner, const Context& context) {
   const OpeningOptions options{.quiet_start = arguments.quiet_start};
-  if (arguments.puzzle) {
-    const Puzzle puzzle = learn::read_puzzle(context, *arguments.puzzle);
-    return open_puzzle(runner, puzzle, select(context, {}, puzzle.scenario()).scenario, options);
-  }
+  if (arguments.puzzle) return puzzle_named(*arguments.puzzle, runner, context);
+  if (arguments.tour) return tour_named(*arguments.tour, runner, context);
   if (!arguments.source) {
     throw ConfigError(
         fmt::format("name a scenario or a puzzle, as in `{} play raft/calm`", context.called));

@@ -12,6 +12,7 @@ namespace seedbed {
 struct PlayArguments {
   std::optional<std::string> source;  // a scenario, a reproducer, or the folder of an exercise
   std::optional<std::string> puzzle;
+  std::optional<std::string> tour;  // a name, or a file
   std::optional<std::string> stage;
   std::optional<std::string> seed;
   SelectionArguments selection;
