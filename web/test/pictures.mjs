@@ -116,7 +116,10 @@ test("a transaction of Calvin holds its locks when it is executed, and none stay
   const executed = lastMatch(events, /Executed: id: \{epoch: (?<epoch>\d+)\}.*changes/);
   await at(executed, async (page) => {
     const held = await textsOf(page, `${server(executed)} .granted`);
-    assert.ok(held.includes(`W ${executed.epoch}.0.0`), held.join());
+    assert.ok(
+      held.some((lock) => lock.endsWith(` ${executed.epoch}.0.0`)),
+      held.join(),
+    );
   });
   await at(events.at(-1), async (page) => assert.deepEqual(await textsOf(page, ".lock"), []));
 });

@@ -15,6 +15,7 @@ import {
   withPage,
   write,
 } from "./harness.mjs";
+import { driveItYourself } from "./guide_clicks.mjs";
 import { MARKUP } from "./markup.mjs";
 import {
   button,
@@ -30,6 +31,7 @@ import {
   statusOf,
 } from "./play_driver.mjs";
 import { writeWrongEcho } from "./programs.mjs";
+import { followSentence, followTour, sentenceOf } from "./tour_driver.mjs";
 
 const SECOND = 1_000_000;
 const PUZZLES = [
@@ -180,7 +182,7 @@ test("the keyboard alone moves through a run and injects faults", () =>
     await press(page, "End");
     assert.equal(await viewOf(page), "Verdict");
     await press(page, "1", "Home");
-    assert.equal(await timeOf(page), "0.000000 s");
+    assert.match(await timeOf(page), /^0\.000/);
   }));
 
 test("a failure stops the run and opens its report, unless the planted bug is off", () =>
@@ -265,6 +267,22 @@ test("after a quiet start, the user fires a timer, sends a request and sees its 
     await expectSameHashOnReplay(page);
   }));
 
+test("the clicks of the guide's section Drive it yourself have their effects", () =>
+  withPlay(["raft/calm", "--quiet-start"], driveItYourself));
+
+test("a tour keeps its step over a reload, and goes on with a puzzle", () =>
+  withPlay(["--tour", "crdt"], async (page) => {
+    await page.emulateMedia({ reducedMotion: "reduce" });
+    for (let step = 0; step < 2; step++) await followSentence(page, await sentenceOf(page));
+    const sentence = await sentenceOf(page);
+    await page.reload();
+    assert.equal(await sentenceOf(page), sentence);
+    await followTour(page);
+    await button(page, "Bring a removed article back").click();
+    await page.waitForSelector(".puzzle");
+    assert.equal(await textOf(page, "h1"), "Bring a removed article back");
+  }));
+
 for (const name of PUZZLES) {
   test(`clicks solve the puzzle ${name}`, name === PUZZLES[0] ? {} : ONLY_IN_FULL, async () => {
     const solutions = JSON.parse(readFileSync(`${root}/tests/commands/play/solutions.json`));
@@ -274,10 +292,12 @@ for (const name of PUZZLES) {
       assert.equal(await countOf(page, ".hint"), 1);
       await click(page, "Skip to result");
       assert.match(await textOf(page, ".puzzle .missing"), /^Still missing: \w/);
-      await click(page, "Play");
+      assert.equal(await textOf(page, "header .badge"), "");
+      await click(page, "Try again");
       await solve(page, solutions[name]);
       assert.equal(await textOf(page, ".puzzle .badge"), "SOLVED");
       assert.notEqual(await textOf(page, ".puzzle .explanation"), "");
+      assert.equal(await viewOf(page), "Play");
     });
   });
 }

@@ -6,20 +6,30 @@ import { join } from "node:path";
 import { after, test } from "node:test";
 import { context, folder, read, root, seedbed, selectedEvent, textOf } from "./harness.mjs";
 import {
+  button,
   click,
   countOf,
   goToTime,
   leaderOf,
   perform,
+  selectNode,
   settle,
   solve,
   statusOf,
 } from "./play_driver.mjs";
+import { driveItYourself } from "./guide_clicks.mjs";
 import { serveSite } from "./site_driver.mjs";
+import { CLAIMS } from "./tour_claims.mjs";
+import { followSentence, followTour, sentenceOf } from "./tour_driver.mjs";
 
 const SECOND = 1_000_000;
 const MAX_DOWNLOAD_BYTES = 3_000_000;
 const MARKUP = "<img src=x onerror=alert(1)><u>";
+const WINDOWS = [
+  { width: 1366, height: 680 },
+  { width: 1024, height: 768 },
+  { width: 390, height: 844 },
+];
 const site = await serveSite(process.env.SEEDBED_SITE);
 after(site.stop);
 
@@ -52,16 +62,41 @@ const momentOf = async (page) => ({
   faults: await textOf(page, ".fault-list"),
 });
 
-test("the first picture needs few downloads", () =>
-  withSite("?scenario=raft/calm", async (page) => {
-    assert.equal(await countOf(page, ".stage-node"), 8);
-    const bytes = site.sent.reduce((sum, file) => sum + file.length, 0);
-    console.log(`# the first picture needs ${bytes} bytes`);
-    assert.ok(bytes <= MAX_DOWNLOAD_BYTES, `${bytes} bytes`);
-  }));
+const textsOf = (page, selector) => page.locator(selector).allTextContents();
+const withoutMotion = (page) => page.emulateMedia({ reducedMotion: "reduce" });
+
+/** True if the picture needs no scrolling, and the page none to the side. */
+const fits = (page) =>
+  page.evaluate(
+    () =>
+      document.documentElement.scrollWidth <= innerWidth &&
+      [...document.querySelectorAll(".play-picture, .picture-body")].every(
+        (box) => box.scrollWidth <= box.clientWidth + 1 && box.scrollHeight <= box.clientHeight + 1,
+      ),
+  );
+
+async function resize(page, size) {
+  await page.setViewportSize(size);
+  for (let frame = 0; frame < 2; frame++)
+    await page.evaluate(() => new Promise(requestAnimationFrame));
+}
+
+test("the first picture needs few downloads, and the start page has five pictures", async () => {
+  for (const query of ["?scenario=raft/calm", "?tour=raft", ""]) {
+    site.sent.length = 0;
+    await withSite(query, async (page) => {
+      assert.equal(await countOf(page, ".stage svg, .tour-card svg"), query ? 1 : 5);
+      assert.ok((await countOf(page, "a:visible")) < 10);
+      const bytes = site.sent.reduce((sum, file) => sum + file.length, 0);
+      console.log(`# the first picture of "${query}" needs ${bytes} bytes`);
+      assert.ok(bytes <= MAX_DOWNLOAD_BYTES, `${bytes} bytes`);
+    });
+  }
+});
 
 test("a crash of the leader is in the address, and its reproducer replays natively", () =>
   withSite("", async (page) => {
+    await page.getByText("all puzzles").click();
     await page.getByLabel("Raft").getByText("Send your own requests").click();
     await page.waitForSelector(".stage");
     await goToTime(page, SECOND);
@@ -111,12 +146,111 @@ test("the start page opens each system, and a planted bug of each", async () => 
   }
 });
 
+for (const [name, claims] of Object.entries(CLAIMS)) {
+  const follow = async (page) => {
+    const unchecked = new Map(claims);
+    await followTour(page, async (sentence) => {
+      assert.ok((await countOf(page, "main :is(button, input, select)")) <= 2, sentence);
+      for (const [words, texts] of claims.filter(([words]) => sentence.includes(words))) {
+        unchecked.delete(words);
+        for (const [selector, text] of Object.entries(texts))
+          assert.equal((await textsOf(page, selector)).join(" | "), text, sentence);
+      }
+    });
+    assert.deepEqual([...unchecked.keys()], []);
+    for (const size of WINDOWS) {
+      await resize(page, size);
+      assert.ok(await fits(page), `${size.width}`);
+    }
+    await page.locator(".puzzle-link").first().click();
+    await page.waitForSelector(".puzzle");
+  };
+  test(`the sentences of the tour ${name} are true, and lead to its puzzles`, () =>
+    withSite(`?tour=${name}`, follow, withoutMotion));
+}
+
+test("a tour shows the same step after hasty clicks, a wrong click, Back and a reload", async () => {
+  const stepOf = async (page) => ({
+    sentence: await sentenceOf(page),
+    shown: await textsOf(page, ".stage-node, .stage-message, .play-picture, [role=timer]"),
+  });
+  const expected = await withSite("?tour=two_phase_commit&step=4", stepOf);
+  await withSite("?tour=two_phase_commit", async (page) => {
+    await followSentence(page, await sentenceOf(page));
+    await sentenceOf(page);
+    await selectNode(page, "n2");
+    assert.equal(await button(page, "Request").count(), 0);
+    await followSentence(page, await sentenceOf(page));
+    await page.waitForSelector(".stage-message");
+    await selectNode(page, "n1");
+    await page.keyboard.press("x");
+    await button(page, "Back").click();
+    await followSentence(page, await sentenceOf(page));
+    await button(page, "Skip ahead").click();
+    await followSentence(page, await sentenceOf(page));
+    assert.deepEqual(await stepOf(page), expected);
+    await page.waitForURL(/step=4/);
+    await page.reload();
+    assert.deepEqual(await stepOf(page), expected);
+  });
+});
+
+test("a teacher's tour needs only its file, its text stays text, and a mistake has a line", async () => {
+  const head = `title: "${MARKUP}"\nscenario: "raft/calm"\nquiet_start: true\n`;
+  const serve = (body) =>
+    context.route("**/tours/mine.textproto*", (route) => route.fulfill({ body }));
+  await serve(`${head}step { say: "${MARKUP}" }`);
+  await withSite("?tour=mine", async (page) => {
+    assert.equal(await sentenceOf(page), MARKUP);
+    assert.equal(await countOf(page, "img, u"), 0);
+  });
+  await serve(`${head}step { say: "A" press: "Heal" node: "n1" }\nstep { say: "B" }`);
+  assert.match(await alertAt("?tour=mine"), /^tours.mine.textproto:4: no partition of n1/);
+  await serve(`${head.replace("raft/calm", "../index")}step { say: "A" }`);
+  assert.match(await alertAt("?tour=mine"), /:2: this site has no scenario/);
+  await context.unrouteAll();
+});
+
+test("the clicks of the guide's section Drive it yourself have their effects", () =>
+  withSite("?scenario=raft/calm&quiet=1", driveItYourself));
+
+test("the preselected transfer has two participants, whose balances change", () =>
+  withSite("?scenario=two_phase_commit/calm&quiet=1&at=1", async (page) => {
+    const before = await textsOf(page, ".of-accounts");
+    await selectNode(page, "n1");
+    assert.doesNotMatch(await textOf(page, ".actions select"), /joint/);
+    await click(page, "Request");
+    await goToTime(page, 1.1 * SECOND);
+    assert.equal(await countOf(page, "[data-message$=' Decide']"), 2);
+    const after = await textsOf(page, ".of-accounts");
+    assert.equal(after.filter((text, i) => text !== before[i]).length, 2);
+  }));
+
+test("with busy clients, each picture fits each window", async () => {
+  for (const name of [
+    "raft/calm",
+    "two_phase_commit/calm",
+    "calvin/calm",
+    "saga/calm",
+    "crdt/cart",
+  ]) {
+    await withSite(`?scenario=${name}&set=workload.operations=40&at=1`, async (page) => {
+      for (const size of WINDOWS) {
+        await resize(page, size);
+        assert.ok(await fits(page), `${name} ${size.width}`);
+      }
+    });
+  }
+});
+
 const solutions = JSON.parse(readFileSync(`${root}/tests/commands/play/solutions.json`));
 for (const [name, steps] of Object.entries(solutions)) {
   test(`clicks solve the puzzle ${name}`, () =>
     withSite(`?puzzle=${name}`, async (page) => {
       await solve(page, steps);
       assert.equal(await textOf(page, ".puzzle .badge"), "SOLVED");
+      assert.equal(await countOf(page, ".play-picture"), 1);
+      assert.equal(await countOf(page, ".puzzle-link"), name === "crdt-fast-clock" ? 0 : 1);
     }));
 }
 
@@ -137,6 +271,9 @@ test("a wrong address gets a message, and its text stays text", async () => {
   const raft = "?scenario=raft/calm";
   const expected = [
     ["?scenario=../../index", /has no scenario/],
+    ["?tour=../index", /has no tour/],
+    ["?tour=paxos", /has no tour/],
+    ["?tour=raft&step=99", /no such step/],
     ["?puzzle=raft-lost-entry&seed=2", /is fixed/],
     [`${raft}&seed=-1`, /whole number/],
     [`${raft}&at=1e99`, /not a time/],
@@ -149,7 +286,7 @@ test("a wrong address gets a message, and its text stays text", async () => {
     [`${raft}&version=0.0.1`, /made with Seedbed 0.0.1/],
   ];
   for (const [query, message] of expected) assert.match(await alertAt(query), message, query);
-  for (const start of ["?bug=", `${raft}&mutant=`, `${raft}&version=`, `${raft}&set=`]) {
+  for (const start of ["?bug=", "?tour=", `${raft}&mutant=`, `${raft}&version=`, `${raft}&set=`]) {
     await withSite(start + encodeURIComponent(MARKUP), async (page) => {
       assert.ok((await textOf(page, "[role=alert]")).includes("<img"), start);
       assert.equal(await countOf(page, "img, u"), 0);

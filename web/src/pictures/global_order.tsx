@@ -26,7 +26,9 @@ export function GlobalOrder({ servers }: PictureProps) {
       <table class="picture-grid global-order">
         <thead>
           <tr>
-            <th scope="col">epoch</th>
+            <th scope="col" class="epoch">
+              epoch
+            </th>
             <th scope="col">transaction</th>
             {servers.map((server) => (
               <th scope="col">
@@ -40,7 +42,7 @@ export function GlobalOrder({ servers }: PictureProps) {
             const beginsEpoch = i === 0 || epochOf(shown[i - 1].id) !== epochOf(id);
             return (
               <tr key={id} data-row={id} class={beginsEpoch ? "" : "same-epoch"}>
-                <td>{beginsEpoch && epochOf(id)}</td>
+                <td class="epoch">{beginsEpoch && epochOf(id)}</td>
                 <th scope="row" title={operation}>
                   <span class="muted">{id}</span> <span data-field="operation">{operation}</span>
                 </th>

@@ -6,6 +6,9 @@ const LEGEND =
   "Transactions (epoch.partition.index) queue for each key in log order. " +
   "Filled: holds the lock. Dashed: waits. R: shared. W: exclusive.";
 
+// Calvin's own records of a client's last request, which every transaction locks too.
+const OWN_RECORD = /^(again|last)\/c\d+@\d+$/;
+
 function Queue({ queue }: { queue: Fields }) {
   const requests = listOf(queue.requests).map(fieldsOf);
   const omitted = integerOf(queue.length) - requests.length;
@@ -28,8 +31,9 @@ function Queue({ queue }: { queue: Fields }) {
 }
 
 function Replica({ server }: { server: Server }) {
-  const queues = listOf(server.field("lock_queues")).map(fieldsOf);
-  const omitted = integerOf(server.field("locked_keys")) - queues.length;
+  const reported = listOf(server.field("lock_queues")).map(fieldsOf);
+  const queues = reported.filter(({ key }) => !OWN_RECORD.test(textOf(key)));
+  const omitted = integerOf(server.field("locked_keys")) - reported.length;
   const epoch = server.probe("Entered", "epoch");
   return (
     <div class={`picture-card ${fadedIfDown(server)}`} data-server={server.name}>

@@ -1,7 +1,7 @@
 // Picture: the servers' state after the selected event, as a textbook draws it. The slots that a
 // run has choose the picture, so a user's program gets the same one as a built-in system.
 import type { FunctionComponent } from "preact";
-import type { Session } from "../session";
+import type { Model } from "../model/model";
 import { Counters } from "./counters";
 import { GlobalOrder } from "./global_order";
 import { KeyVersions } from "./key_versions";
@@ -13,6 +13,12 @@ import { type Server, componentsOf, serversAt } from "./servers";
 import { LatestReports, OtherFields } from "./side_by_side";
 import { Transactions } from "./two_phase_commit";
 import { VersionVectors } from "./version_vectors";
+
+/** A Session is one. */
+interface Moment {
+  model: Model;
+  place: { event: number };
+}
 
 interface Kind {
   Draw: FunctionComponent<PictureProps>;
@@ -81,6 +87,18 @@ const KINDS: Kind[] = [
   },
 ];
 
+// A played run always shows its state, so its table can stand ready before the first request.
+const KINDS_BEFORE_REQUESTS: Kind[] = [
+  {
+    Draw: Transactions,
+    fits: (server) => server.part === "coordinator" && server.track("Opened", "incarnation"),
+  },
+  {
+    Draw: Sagas,
+    fits: (server) => server.part === "orchestrator" && server.track("Leads", "token"),
+  },
+];
+
 // The probes of Calvin, two-phase commit, sagas and counters that every run has.
 const hasHiddenPicture = (server: Server) =>
   server.track("Entered", "order") ??
@@ -88,9 +106,10 @@ const hasHiddenPicture = (server: Server) =>
   server.track("StateReport", "counters") ??
   server.track("Leads", "token");
 
-function drawComponent({ model, place }: Session, component: string, besideTable = false) {
+function drawComponent({ model, place }: Moment, component: string, besideTable = false) {
   const all = serversAt(model, place.event, component);
-  const kind = KINDS.find(({ fits }) => all.some(fits));
+  const kinds = model.views.includes("Play") ? [...KINDS, ...KINDS_BEFORE_REQUESTS] : KINDS;
+  const kind = kinds.find(({ fits }) => all.some(fits));
   if (!kind && all.every((server) => server.fields().length === 0)) return null;
   // A system may run Raft on only some of its servers, such as its configuration service.
   const isOfSome = kind && (component || kind.Draw === RaftLogs || kind.Draw === AppliedLogs);
@@ -108,7 +127,7 @@ function drawComponent({ model, place }: Session, component: string, besideTable
 }
 
 /** With `besideTable`, leaves out the latest probes, which the table of states has already. */
-export function Picture({ session, besideTable }: { session: Session; besideTable?: boolean }) {
+export function Picture({ session, besideTable }: { session: Moment; besideTable?: boolean }) {
   const { model, place } = session;
   const [own, ...ofComponents] = componentsOf(model).map((name) =>
     drawComponent(session, name, besideTable),

@@ -1,10 +1,13 @@
 // The logs of all servers, as in figures 6 to 8 of the Raft paper.
 import { lastAtMost } from "../model/search";
+import { boardValues } from "./board_words";
 import { Figure, type PictureProps, ServerName, fadedIfDown } from "./parts";
 import { type Server, integerOf, listOf, textOf } from "./servers";
 
 const COLUMNS = 14;
 const COLUMNS_WITH_COMMANDS = 8;
+const COLUMNS_ON_A_PHONE = 5;
+const PHONE_WIDTH = 600;
 const MAX_REPORTS_OF_ENTRIES = 500;
 const TERM_COLOURS = 5;
 const MAX_APPLIED_ENTRIES = 500;
@@ -126,7 +129,7 @@ function Entry({ log, index, commands }: EntryProps) {
       title={`entry ${index} of term ${term}, ${state}${command ? `: ${command.full}` : ""}`}
     >
       <span class="log-term">{term}</span>
-      {command && <small class="log-command">{command.brief}</small>}
+      {command && <small class="log-command">{boardValues(command.brief)}</small>}
     </span>
   );
 }
@@ -142,7 +145,8 @@ function Role({ log }: { log: Log }) {
 
 function LogTable({ logs, hasVotes }: { logs: Log[]; hasVotes: boolean }) {
   const hasCommands = logs.some(({ server }) => server.track("state", "new_entries"));
-  const indexes = chooseIndexes(logs, hasCommands ? COLUMNS_WITH_COMMANDS : COLUMNS);
+  const withCommands = innerWidth <= PHONE_WIDTH ? COLUMNS_ON_A_PHONE : COLUMNS_WITH_COMMANDS;
+  const indexes = chooseIndexes(logs, hasCommands ? withCommands : COLUMNS);
   const commands = logs.map(({ server }) => commandsOf(server, indexes[0]));
   const classes = indexes.map((index, column) =>
     index > (indexes[column - 1] ?? 0) + 1 ? "log-cell after-gap" : "log-cell",

@@ -63,7 +63,9 @@ function SagaTable({ server }: { server: Server }) {
 }
 
 export function Sagas({ servers }: PictureProps) {
-  const orchestrators = servers.filter((server) => server.group("saga").length > 0);
+  const withSagas = servers.filter((server) => server.group("saga").length > 0);
+  const orchestrators =
+    withSagas.length > 0 ? withSagas : servers.filter(({ part }) => part === "orchestrator");
   return (
     <Figure name="saga" title="Steps and compensations" legend={LEGEND}>
       {orchestrators.map((server) => (

@@ -3,8 +3,8 @@ import { Figure, type PictureProps, ServerName, fadedIfDown } from "./parts";
 import { type Server, byName, fieldsOf, integerOf } from "./servers";
 
 const LEGEND =
-  "A row counts the updates that a replica has from each origin. Dashed, with −n: another has " +
-  "n more. Two replicas are concurrent if each has updates that the other lacks.";
+  "A row counts the updates that a replica has from each origin. Dashed: another has more. " +
+  "Two replicas are concurrent if each has updates that the other lacks.";
 
 type Vector = Map<string, number>;
 
@@ -33,7 +33,7 @@ function Count({ count, highest }: { count: number; highest: number }) {
   return (
     <span class={count < highest ? "vector-count" : "vector-count complete"}>
       {count}
-      {count < highest && <small> −{highest - count}</small>}
+      {count < highest && <small> of {highest}</small>}
     </span>
   );
 }

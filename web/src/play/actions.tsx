@@ -2,9 +2,10 @@
 import { useRef } from "preact/hooks";
 import { duration } from "../format";
 import { nodeName } from "../model/model";
-import { wording } from "../model/words";
+import { boardWords } from "../pictures/board_words";
 import { activeFaults, cutsLink, endingOf, isCrash, isCut, isPause } from "./faults";
 import { shortcut } from "./keys";
+import { boardWording } from "./message_types";
 import { nodeSummary } from "./node_summary";
 import type { Player } from "./player";
 import { SendRequest } from "./request_list";
@@ -75,17 +76,20 @@ function NodeActions({ player, number }: { player: Player; number: number }) {
     (fault) => isCut(fault) && others.every((other) => fault.others.includes(other)),
   );
   const timer = is_server && timerOf(player, number);
-  const timerText = timer && `${timer.name} timer: ${duration(timer.leftUs / 1000)} left`;
+  const timerText = timer
+    ? `${timer.name} timer: ${duration(timer.leftUs / 1000)} left`
+    : is_server && "no timer is running";
   return (
     <>
       <p>
-        <b>{node}</b> {[part, status, role, timerText].filter(Boolean).join(" · ")}
+        <b>{node}</b>{" "}
+        {[part, status, boardWords(model, role), timerText].filter(Boolean).join(" · ")}
       </p>
       {is_server && (
         <>
           <SendRequest player={player} node={node} />
           <button
-            {...shortcut("o", "Make its timer fire now")}
+            {...shortcut("o", timer ? "Make its timer fire now" : "No timer is running")}
             disabled={!timer}
             onClick={() => player.act({ kind: "timeout", node })}
           >
@@ -150,7 +154,7 @@ function LinkActions({ player, ends }: { player: Player; ends: number[] }) {
 }
 
 function MessageActions({ player, row }: { player: Player; row: number }) {
-  const { who, what, text } = wording(player.model, row);
+  const { who, what, text } = boardWording(player.model, row);
   const event = player.model.events.index[row];
   return (
     <>

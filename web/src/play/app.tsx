@@ -10,12 +10,17 @@ import { PendingVerdict, Problem } from "./notices";
 import { Player } from "./player";
 import { PuzzleBanner } from "./puzzle";
 import { Server, overHttp } from "./server";
+import { TourApp } from "./tour";
 import { PlayView } from "./view";
 
 const NO_VERDICT = { name: "pass", headline: "NO FAILURE SO FAR", message: "" };
+// A puzzle is solved by a failure, so a green PASS would mislead. Its banner has its own badge.
+const NO_BADGE = { name: "pass", headline: "", message: "" };
 
-/** The run's verdict, with the check that has broken last up to the cursor. */
-function verdictSoFar({ model, play, cursor }: Player) {
+/** For the Play view: the run's verdict, with the check that has broken last up to the cursor. */
+function verdictSoFar({ model, play, cursor, hasVerdict }: Player) {
+  if (play.puzzle) return NO_BADGE;
+  if (!hasVerdict) return NO_VERDICT;
   const latest = play.broken_checks.findLast(({ event }) => event > 0 && event <= cursor.event);
   const { verdict } = model.data;
   return latest ? { ...verdict, check: latest.name, message: latest.message } : verdict;
@@ -25,7 +30,8 @@ function verdictSoFar({ model, play, cursor }: Player) {
 function useSharedCursor(player: Player, { place, change }: Session) {
   useLayoutEffect(() => {
     player.onChange = () => change({ event: player.cursor.event });
-    player.onVerdict = () => change({ view: "Verdict" });
+    // A puzzle keeps its picture, beside its explanation.
+    if (!player.play.puzzle) player.onVerdict = () => change({ view: "Verdict" });
   }, []);
   useLayoutEffect(() => {
     if (place.event !== player.cursor.event) player.seekEvent(place.event);
@@ -41,7 +47,7 @@ interface PlayAppProps {
   controls?(): ComponentChildren;
 }
 
-export function PlayApp({ player, controls }: PlayAppProps) {
+function PlayApp({ player, controls }: PlayAppProps) {
   const { model, play } = player;
   const [palette, toggleTheme] = useTheme();
   const session = useSession(model, palette);
@@ -49,7 +55,7 @@ export function PlayApp({ player, controls }: PlayAppProps) {
   const { view } = session.place;
   const isPlay = view === "Play" || !model.views.includes(view);
   const View = VIEWS[view];
-  const isUndecided = isPlay ? !player.hasVerdict : model.data.verdict.name === "running";
+  const isUndecided = model.data.verdict.name === "running";
   const buttons = (
     <>
       <span role="status">{player.isBusy && <span class="working">Working…</span>}</span>
@@ -61,7 +67,7 @@ export function PlayApp({ player, controls }: PlayAppProps) {
   return (
     <Shell
       session={session}
-      verdict={isUndecided ? NO_VERDICT : isPlay ? verdictSoFar(player) : model.data.verdict}
+      verdict={isPlay ? verdictSoFar(player) : isUndecided ? NO_VERDICT : model.data.verdict}
       buttons={buttons}
       keyHelp={isPlay ? PLAY_KEY_HELP : KEY_HELP}
       onKey={(event) =>
@@ -71,7 +77,7 @@ export function PlayApp({ player, controls }: PlayAppProps) {
     >
       {play.puzzle && <PuzzleBanner player={player} puzzle={play.puzzle} />}
       {isPlay ? (
-        <PlayView player={player} session={session} />
+        <PlayView player={player} />
       ) : view === "Verdict" && isUndecided ? (
         <PendingVerdict player={player} />
       ) : (
@@ -83,12 +89,23 @@ export function PlayApp({ player, controls }: PlayAppProps) {
   );
 }
 
+/** Shows the run at the player's cursor. */
+export function showRun(root: HTMLElement, props: PlayAppProps) {
+  const { model, play, cursor } = props.player;
+  if (play.tour || play.puzzle) document.title = `${model.data.title} · Seedbed`;
+  if (play.tour) return render(<TourApp {...props} />, root);
+  // The views keep their own place behind the '#', and the cursor follows that.
+  if (!location.hash) history.replaceState(null, "", `#view=play&event=${cursor.event}`);
+  render(<PlayApp {...props} />, root);
+}
+
 export async function startPlay(root: HTMLElement) {
   render(<p class="banner working">Starting the run…</p>, root);
   try {
     const server = new Server(overHttp);
     const player = new Player(server, await server.events({ after: 0, version: 0 }));
-    render(<PlayApp player={player} />, root);
+    await player.beginAt(player.startUs);
+    showRun(root, { player });
   } catch (error) {
     render(
       <p class="banner" role="alert">

@@ -1,6 +1,6 @@
 // LoadedRun: the server's updates, merged into the data of one run.
 import type { RunData } from "../data";
-import type { EventsRequest, PlayState, Update } from "./requests";
+import type { BalanceChange, EventsRequest, PlayState, Update } from "./requests";
 
 type Columns<Name extends string> = Record<Name, number[]>;
 
@@ -38,9 +38,10 @@ function append<Name extends string>(
 }
 
 export class LoadedRun {
-  /** Each merge replaces these two, and changes no row of their earlier values. */
+  /** Each merge replaces these three, and changes no row of their earlier values. */
   data!: RunData;
   play!: PlayState;
+  balances: BalanceChange[] = [];
   lastEvent = 0;
   lastTimeUs = 0;
   /** Each text occurs once, because views compare texts by their positions. */
@@ -60,15 +61,17 @@ export class LoadedRun {
   }
 
   /** Takes ownership of the update. */
-  merge({ play, kept, run }: Update) {
+  merge({ play, kept, run, balances }: Update) {
     const earlier = kept > 0 ? this.data : undefined;
     if (!earlier) [this.strings, this.positions] = [[""], new Map([["", 0]])];
     this.renumberTexts(run);
     const { slots, ...changes } = run.state!;
     const events = append(earlier?.events, run.events!, kept, ["index", "time"]);
     const state = { slots, ...append(earlier?.state, changes, kept, ["event", "time"]) };
-    this.data = { ...run, strings: this.strings, events, state };
+    const title = play.tour?.title ?? play.puzzle?.title ?? run.title;
+    this.data = { ...run, title, strings: this.strings, events, state };
     this.play = play;
+    this.balances = [...this.balances.filter(({ event }) => event <= kept), ...balances];
     this.lastEvent = sum(events.index);
     this.lastTimeUs = sum(events.time);
   }

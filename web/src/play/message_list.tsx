@@ -1,10 +1,9 @@
 // The messages in flight and the most recent ones, the newest first.
 import { seconds } from "../format";
 import { nodeName } from "../model/model";
-import { wording } from "../model/words";
+import { boardWording, colourOf } from "./message_types";
 import type { Player } from "./player";
 import { type SelectionProps, isSelectedMessage, selectMessage } from "./selection";
-import { colourOf } from "./stage/messages";
 
 const RECENT_MESSAGES = 40;
 
@@ -60,7 +59,7 @@ export function MessageList(props: SelectionProps) {
       <ol onKeyDown={moveSelection} onPointerDown={() => player.pause()}>
         {rows.length === 0 && <li class="muted">No message has been sent yet.</li>}
         {rows.map((row, i) => {
-          const { who, what, text } = wording(model, row);
+          const { who, what, text } = boardWording(model, row);
           const ends = [events.node[row], events.peer[row]].map((node) => nodeName(model, node));
           return (
             <li key={row}>
@@ -74,7 +73,7 @@ export function MessageList(props: SelectionProps) {
               >
                 <span class="muted">{seconds(events.time[row])}</span>
                 <span class="spacer">
-                  {who} <b class={colourOf(traffic, row)}>{what}</b> {text}
+                  {who} <b class={colourOf(model, row)}>{what}</b> {text}
                 </span>
                 <Outcome player={player} row={row} />
               </button>

@@ -1,7 +1,24 @@
 // What the page tells the user in sentences: the notes of the run, and failed requests.
+import { boardWords } from "../pictures/board_words";
 import type { Player } from "./player";
 
-export function Notes({ player: { play, cursor } }: { player: Player }) {
+/** What the check has found in this run, which the explanation of a puzzle cannot know. */
+function Finding({ player: { model, play, cursor } }: { player: Player }) {
+  const check = play.broken_checks.findLast(({ event }) => event > 0 && event <= cursor.event);
+  if (!check) return null;
+  return (
+    <p class="finding" title={check.message}>
+      <b>{check.name}:</b> {boardWords(model, check.message)}
+    </p>
+  );
+}
+
+export function Notes({ player }: { player: Player }) {
+  const { play, cursor } = player;
+  // The result of a puzzle has its own explanation.
+  const { puzzle, last_event } = play;
+  if (puzzle && cursor.event >= (puzzle.solved_event || last_event))
+    return <Finding player={player} />;
   const notes = play.notes.filter(
     (note) => note.begin_us <= cursor.timeUs && cursor.timeUs < (note.end_us ?? Infinity),
   );

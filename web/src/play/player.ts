@@ -1,15 +1,16 @@
 // Player: moves the cursor through a run, loads events ahead of it, and sends the user's actions.
 //
 // 1. Tasks that use the server run one at a time, in order.
-// 2. `model`, `traffic`, `play` and `cursor` belong to the same version of the run.
+// 2. `model`, `traffic`, `play`, `balances` and `cursor` belong to the same version of the run.
 // 3. The cursor never passes the events of `model`.
 // 4. Moves of the cursor wait for unfinished actions, because no check has seen a preview.
 import { type Model, buildModel } from "../model/model";
 import { type Cursor, cursorAtEvent, cursorAtTime, timeAfterStep, timeUsOf } from "./cursor";
 import { LoadedRun } from "./loaded_run";
-import type { ActRequest, Action, PlayState, Update } from "./requests";
+import type { ActRequest, Action, BalanceChange, PlayState, Update } from "./requests";
 import type { Download, Server } from "./server";
-import { DEFAULT_SPEED, SPEEDS, timeAfterFrame } from "./speeds";
+import { DEFAULT_SPEED, SPEEDS, paceUntil, timeAfterFrame } from "./speeds";
+import { timersSetUs } from "./timer";
 import { Traffic } from "./traffic";
 
 const LOOKAHEAD_EVENTS = 400;
@@ -34,6 +35,7 @@ export class Player {
   model!: Model;
   traffic!: Traffic;
   play!: PlayState;
+  balances: BalanceChange[] = [];
   cursor: Cursor = { timeUs: 0, event: 0 };
   isRunning = false;
   /** A position in SPEEDS. */
@@ -72,19 +74,39 @@ export class Player {
     return this.cursor.event >= (this.play.failure_event || this.play.last_event);
   }
 
-  /** The cursor stops there. A puzzle may have to go on after another check has broken. */
-  private get failureToStopAt() {
-    return this.play.puzzle ? 0 : this.play.failure_event;
+  get isOnSite() {
+    return this.server.isOnSite;
   }
 
-  run() {
+  /** Where the run opens: at a tour's step, or else where the servers have set their timers. */
+  get startUs() {
+    return this.stepUs ?? timersSetUs(this.model);
+  }
+
+  /** The run is on its way to the next step of a tour. */
+  get isBetweenSteps() {
+    return this.cursor.timeUs < (this.stepUs ?? 0);
+  }
+
+  private get stepUs() {
+    return this.play.tour?.steps[this.play.tour.position].time_us;
+  }
+
+  /** The cursor stops there. A puzzle or a tour may have to go on after a check has broken. */
+  private get failureToStopAt() {
+    return this.play.puzzle || this.play.tour ? 0 : this.play.failure_event;
+  }
+
+  /** `pace` multiplies the speed. */
+  run(pace = 1) {
     this.pause();
     this.isRunning = true;
     this.problem = "";
     let previous: number | undefined;
     const onFrame = (now: number) => {
       this.frameRequest = requestAnimationFrame(onFrame);
-      if (!this.unfinishedActions) this.advance(Math.min(now - (previous ?? now), MAX_FRAME_MS));
+      if (!this.unfinishedActions)
+        this.advance(pace * Math.min(now - (previous ?? now), MAX_FRAME_MS));
       previous = now;
     };
     this.frameRequest = requestAnimationFrame(onFrame);
@@ -131,14 +153,13 @@ export class Player {
     this.seek({ event }, () => (this.cursor = cursorAtEvent(this.model.events, event)));
   }
 
-  /** Goes to the puzzle's solution if that lies ahead, or else to the failure or the end. */
+  /** Goes to the puzzle's solution if it has one, or else to the failure or the end. */
   seekResult(): void {
     if (this.unfinishedActions) return this.enqueue(async () => this.seekResult());
     const { puzzle, failure_event, last_event } = this.play;
-    const solved = puzzle?.solved_event ?? 0;
-    const event = solved > this.cursor.event ? solved : failure_event || last_event;
-    this.seek({ event }, () => {
-      this.cursor = cursorAtEvent(this.model.events, event);
+    const event = puzzle ? puzzle.solved_event || last_event : failure_event || last_event;
+    this.seek({ event: event + LOOKAHEAD_EVENTS }, () => {
+      this.cursor = this.cursorAtResult(event);
       if (this.hasVerdict) this.onVerdict();
     });
   }
@@ -156,6 +177,29 @@ export class Player {
         if (--this.unfinishedActions === 0) this.pendingAction = null;
       }),
     );
+  }
+
+  /** Changes to the run of a tour's step, and lets it run up to that step's moment. */
+  goToStep(step: number) {
+    if (this.pendingAction) return;
+    this.pause();
+    this.act({ kind: "step", step });
+    this.enqueue(async () => {
+      const timeUs = this.stepUs!;
+      await this.loadWhile(() => !this.isLoaded({ timeUs }));
+      this.rebuild();
+      if (!this.isBetweenSteps) return;
+      if (matchMedia("(prefers-reduced-motion)").matches) this.seekTime(timeUs);
+      else this.run(paceUntil(this.model.events, this.traffic, this.cursor, timeUs));
+    });
+  }
+
+  /** Has the server of `play` change to that puzzle, and loads the page again. */
+  openPuzzle(name: string) {
+    this.enqueue(async () => {
+      await this.server.ask("puzzle", { name });
+      location.replace(location.pathname);
+    });
   }
 
   save(what: Download) {
@@ -197,11 +241,16 @@ export class Player {
   private advance(frameMs: number) {
     const { events } = this.model;
     const wantedUs = timeAfterFrame(this.traffic, this.cursor, SPEEDS[this.speed], frameMs);
-    const next = cursorAtTime(events, Math.min(wantedUs, timeUsOf(events, events.length - 1)));
+    const stopUs = this.stepUs ?? Infinity;
+    const next = cursorAtTime(
+      events,
+      Math.min(wantedUs, stopUs, timeUsOf(events, events.length - 1)),
+    );
     const solved = this.play.puzzle?.solved_event ?? 0;
     if (this.passes(next, solved)) this.stopAt(solved);
     else this.moveTo(next);
-    if (this.cursor.event >= this.play.last_event) this.stopAt(this.play.last_event);
+    if (this.cursor.timeUs >= stopUs) this.pause();
+    else if (this.cursor.event >= this.play.last_event) this.stopAt(this.play.last_event);
     this.onChange();
   }
 
@@ -216,8 +265,14 @@ export class Player {
     if (!this.isBusy && isShort()) this.enqueue(() => this.loadWhile(isShort));
   }
 
+  /** A server reports its state after the event that solves a puzzle, in the same microsecond. */
+  private cursorAtResult(event: number) {
+    const exact = cursorAtEvent(this.model.events, event);
+    return this.play.puzzle ? cursorAtTime(this.model.events, exact.timeUs) : exact;
+  }
+
   private stopAt(event: number) {
-    this.cursor = cursorAtEvent(this.model.events, event);
+    this.cursor = this.cursorAtResult(event);
     this.pause();
     if (this.hasVerdict) this.onVerdict();
   }
@@ -252,7 +307,7 @@ export class Player {
 
   /** Shows what has been loaded. If the run has changed, the cursor goes to `timeUs`. */
   private rebuild(timeUs = this.cursor.timeUs) {
-    const { data, play, lastTimeUs } = this.loaded;
+    const { data, play, balances, lastTimeUs } = this.loaded;
     if (data === this.model?.data) return;
     this.model = buildModel(data);
     this.model.views.unshift("Play");
@@ -261,6 +316,7 @@ export class Player {
       this.cursor = cursorAtTime(this.model.events, Math.min(timeUs, lastTimeUs));
     }
     this.play = play;
+    this.balances = balances;
   }
 
   private enqueue(task: () => Promise<void>) {

@@ -2,6 +2,7 @@
 import { useState } from "preact/hooks";
 import { shortcut } from "./keys";
 import type { Player } from "./player";
+import { PuzzleLink } from "./puzzle_link";
 import type { Puzzle } from "./requests";
 
 interface PuzzleProps {
@@ -29,15 +30,36 @@ function Progress({ player, puzzle: { conditions, solved_event } }: PuzzleProps)
   );
 }
 
+/** The next puzzle after a solution, and the way back after a miss. */
+function WayOn({ player, isSolved }: { player: Player; isSolved: boolean }) {
+  const next = player.play.next_puzzles.at(0);
+  if (isSolved) {
+    return next ? (
+      <PuzzleLink player={player} name={next.name}>
+        Next puzzle: {next.title}
+      </PuzzleLink>
+    ) : null;
+  }
+  if (player.cursor.event < player.play.last_event) return null;
+  const timeUs = player.actions.at(-1)?.timeUs ?? player.startUs;
+  return (
+    <button title="Go back to your last action" onClick={() => player.seekTime(timeUs)}>
+      Try again
+    </button>
+  );
+}
+
 export function PuzzleBanner({ player, puzzle }: PuzzleProps) {
   const [shownHints, setShownHints] = useState(0);
   const { task, hints, explanation, solved_event, warm_up } = puzzle;
   const isSolved = solved_event > 0 && player.cursor.event >= solved_event;
-  const unsolved =
-    player.hasVerdict && !solved_event ? "NOT SOLVED YET" : warm_up ? "WARM-UP" : "PUZZLE";
+  const isMissed = player.hasVerdict && !solved_event;
+  const unsolved = isMissed ? "NOT SOLVED YET" : warm_up ? "WARM-UP" : "PUZZLE";
   return (
     <section class={isSolved ? "puzzle solved" : "puzzle"} aria-label="Puzzle" aria-live="polite">
-      <b class={`badge ${isSolved ? "good" : "accent"}`}>{isSolved ? "SOLVED" : unsolved}</b>
+      <b class={`badge ${isSolved ? "good" : isMissed ? "doubt" : "accent"}`}>
+        {isSolved ? "SOLVED" : unsolved}
+      </b>
       {isSolved ? (
         <div>
           <p class="explanation">{explanation}</p>
@@ -53,6 +75,7 @@ export function PuzzleBanner({ player, puzzle }: PuzzleProps) {
           <Progress player={player} puzzle={puzzle} />
         </div>
       )}
+      <WayOn player={player} isSolved={isSolved} />
       {hints.length > 0 && !isSolved && (
         <button
           {...shortcut("h", "Hints")}

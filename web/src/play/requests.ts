@@ -5,6 +5,7 @@
 //   POST events      EventsRequest -> Update
 //   POST act         ActRequest    -> Update, or the status 409 with a Refusal
 //   POST preview     ActRequest    -> as for act, or null
+//   POST puzzle      {name}        -> the title of that puzzle, with which the session goes on
 //   GET  reproducer  the run as a reproducer, to be saved
 //   GET  page        the run as an offline page, to be saved
 //        open        Opening       -> the run's title; only the worker knows it
@@ -21,7 +22,13 @@ export interface PlayData {
   title: string;
 }
 
-/** The run with which the worker's session begins. */
+/** A tour with which the worker's session begins. `tour` is the path of its file. */
+export interface TourOpening {
+  tour: string;
+  revision: string;
+}
+
+/** Any other run with which it begins. */
 export interface Opening {
   /** Of the scenario or the reproducer, whose file the worker reads from `file`. */
   name: string;
@@ -68,6 +75,8 @@ export type Action =
   | { kind: "delay"; event: number; ms: number }
   /** Switches a planted bug on, or with "" off. */
   | { kind: "mutant"; name: string }
+  /** Changes to the run of that step of the tour, from 0. A tour takes no other action. */
+  | { kind: "step"; step: number }
   | { kind: "undo" };
 
 export interface ActRequest extends EventsRequest {
@@ -101,6 +110,8 @@ export interface RequestChoice {
   function: string;
   subject: string;
   text: string;
+  /** Those that a bank's operation touches. */
+  accounts: string[];
   /** The servers that take it. */
   servers: string[];
 }
@@ -146,6 +157,40 @@ export interface Puzzle {
   solved_event: number;
 }
 
+/** A step of sim/play/tour.proto. `request` is the whole operation. */
+export interface TourStep {
+  say: string;
+  press: string;
+  node: string;
+  request: string;
+  /** The moment at which the run stands still for it. */
+  time_us: number;
+}
+
+export interface Tour {
+  title: string;
+  steps: TourStep[];
+  /** The step whose run the session has. */
+  position: number;
+}
+
+/** An account that the stage draws. Servers are given by their numbers. */
+export interface Account {
+  name: string;
+  servers: number[];
+  opening: number;
+}
+
+export interface BalanceChange {
+  event: number;
+  server: number;
+  account: string;
+  /** Null if the events do not tell. */
+  balance: number | null;
+  /** The balance if an undecided transaction commits. */
+  prepared: number | null;
+}
+
 /** The whole run, as it goes if the user does nothing more. */
 export interface PlayState {
   /** It grows with every action, from 1. */
@@ -161,6 +206,7 @@ export interface PlayState {
   faults: PlayFault[];
   requests: PlayRequest[];
   request_choices: RequestChoice[];
+  accounts: Account[];
   clients_wait: boolean;
   notes: Note[];
   mutant: string;
@@ -168,6 +214,9 @@ export interface PlayState {
   mutants: { name: string; wrong: string }[];
   can_undo: boolean;
   puzzle: Puzzle | null;
+  tour: Tour | null;
+  /** To offer after the puzzle or the tour. */
+  next_puzzles: { name: string; title: string }[];
 }
 
 export interface Update {
@@ -176,6 +225,8 @@ export interface Update {
   kept: number;
   /** After an action, the moment to show. It is earlier for a message, and after "undo". */
   time_us: number | null;
+  /** Those of the next stretch after `kept`. A preview has none. */
+  balances: BalanceChange[];
   /**
    * `events` and the changes in `state` are those of the next stretch after `kept`. Their
    * differences start from 0, and all texts are positions in this update's own `strings`.

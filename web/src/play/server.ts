@@ -47,6 +47,10 @@ function reasonOf({ status, body }: Answer): string {
 export class Server {
   constructor(private readonly connection: Connection) {}
 
+  get isOnSite() {
+    return this.connection !== overHttp;
+  }
+
   events = (request: EventsRequest) => this.ask<Update>("events", request);
   preview = (request: ActRequest) => this.ask<Update | null>("preview", request);
   act = (request: ActRequest) => this.ask<Update>("act", request);

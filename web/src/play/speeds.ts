@@ -1,6 +1,7 @@
 // How fast virtual time passes. Timeouts are a hundred times longer than latencies, so no constant
 // rate shows both. The first speeds therefore slow down while a message is in flight.
-import type { Cursor } from "./cursor";
+import type { Events } from "../model/events";
+import { type Cursor, cursorAtTime } from "./cursor";
 import type { Traffic } from "./traffic";
 
 export interface Speed {
@@ -37,4 +38,20 @@ export function timeAfterFrame(
     from.timeUs + share * Math.max(shortestUs, traffic.latencyUs),
     traffic.nextSendUs(from) + share * traffic.latencyUs,
   );
+}
+
+// The real time that the run may take between two steps of a tour.
+const MAX_STEP_MS = 6000;
+const ESTIMATED_FRAME_MS = 100;
+const MAX_ESTIMATED_FRAMES = 3000;
+
+/** How many times faster than the default speed a tour must run to reach `untilUs` in time. */
+export function paceUntil(events: Events, traffic: Traffic, from: Cursor, untilUs: number): number {
+  let frames = 0;
+  for (let at = from; at.timeUs < untilUs && frames < MAX_ESTIMATED_FRAMES; frames++)
+    at = cursorAtTime(
+      events,
+      timeAfterFrame(traffic, at, SPEEDS[DEFAULT_SPEED], ESTIMATED_FRAME_MS),
+    );
+  return Math.max(1, (frames * ESTIMATED_FRAME_MS) / MAX_STEP_MS);
 }

@@ -25,16 +25,13 @@ export class Traffic {
   /** The rows of the sends to other nodes, and the times when those messages leave the stage. */
   private readonly sends: number[] = [];
   private readonly endsUs: number[];
-  /** The types of messages, numbered in the order of their first use. */
-  private readonly types = new Map<number, number>();
 
   constructor(private readonly events: Events) {
     const latencies: number[] = [];
     for (let row = 0; row < events.length; row++) {
       if (events.kind(row) !== "send" || events.node[row] === events.peer[row]) continue;
       this.sends.push(row);
-      const [type, outcome] = [events.columns.label[row], events.outcome[row]];
-      if (!this.types.has(type)) this.types.set(type, this.types.size);
+      const outcome = events.outcome[row];
       if (latencies.length < LATENCY_SAMPLES && outcome >= 0 && !this.isLost(row)) {
         latencies.push(1000 * events.delay(outcome));
       }
@@ -44,10 +41,6 @@ export class Traffic {
       if (events.outcome[row] < 0) return Infinity;
       return timeUsOf(events, events.outcome[row]) + (this.isLostAtOnce(row) ? this.latencyUs : 0);
     });
-  }
-
-  typeNumber(row: number): number {
-    return this.types.get(this.events.columns.label[row]) ?? 0;
   }
 
   /** The messages in flight, the newest first. */

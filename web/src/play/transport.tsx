@@ -92,7 +92,10 @@ export function Transport({ player }: { player: Player }) {
         {isRunning ? "Pause" : "Run"}
       </button>
       <div class="segments">
-        <button {...shortcut("Home", "Go to the start")} onClick={() => player.seekTime(0)}>
+        <button
+          {...shortcut("Home", "Go to the start")}
+          onClick={() => player.seekTime(player.startUs)}
+        >
           Rewind
         </button>
         <button {...shortcut("ArrowLeft", "Step back")} onClick={() => player.step(-1)}>

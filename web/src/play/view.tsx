@@ -1,9 +1,8 @@
 // The Play view: the stage and its actions, beside the system's picture, messages and faults.
 import { useMemo, useState } from "preact/hooks";
-import { Picture } from "../pictures/picture";
-import type { Session } from "../session";
 import { Actions } from "./actions";
 import { FaultList } from "./fault_list";
+import { FittedPicture } from "./fitted_picture";
 import { MessageList } from "./message_list";
 import { Notes } from "./notices";
 import type { Player } from "./player";
@@ -13,16 +12,12 @@ import { Stage } from "./stage/stage";
 import { Timeline } from "./timeline";
 import { Transport } from "./transport";
 
-export function PlayView({ player, session }: { player: Player; session: Session }) {
+export function PlayView({ player }: { player: Player }) {
   const { model, cursor, play } = player;
   const [chosen, select] = useState<Selection>(null);
   const selection = chosen?.kind === "message" && chosen.version !== play.version ? null : chosen;
   const props = { player, selection, select };
-  // Most frames only move messages, and leave these two unchanged.
-  const picture = useMemo(
-    () => <Picture session={session} />,
-    [model, session.place.event, session.palette],
-  );
+  // Most frames only move messages, and leave their list unchanged.
   const messages = useMemo(() => <MessageList {...props} />, [model, cursor.event, selection]);
   return (
     <main class="workspace play" data-event={cursor.event} data-version={play.version}>
@@ -36,9 +31,7 @@ export function PlayView({ player, session }: { player: Player; session: Session
           <Actions {...props} />
         </div>
         <div>
-          <section class="play-picture" aria-label="State of the system" tabIndex={0}>
-            {picture}
-          </section>
+          <FittedPicture player={player} />
           <div class="play-lists">
             {messages}
             <FaultList player={player} />

@@ -15,6 +15,12 @@ export interface ListedPuzzle {
   warm_up: boolean;
 }
 
+export interface ListedTour {
+  /** That of its file. A system's own tour has the system's name. */
+  name: string;
+  title: string;
+}
+
 export interface SiteData {
   kind: "site";
   title: string;
@@ -25,4 +31,5 @@ export interface SiteData {
   manual: string;
   systems: System[];
   puzzles: ListedPuzzle[];
+  tours: ListedTour[];
 }

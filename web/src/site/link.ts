@@ -75,6 +75,24 @@ function actionText({ timeUs, action: { kind, ...fields } }: TakenAction): strin
   return [timeText(timeUs), kind, ...words].join(" ");
 }
 
+/** A step of a tour: ?tour=raft&step=3 */
+export interface TourLink {
+  name: string;
+  /** From 1. */
+  step: number;
+}
+
+/** Null if the query names no tour. Throws an Error whose message is meant for the user. */
+export function parseTourLink(query: string): TourLink | null {
+  const given = new URLSearchParams(query);
+  const [name, step] = [given.get("tour"), given.get("step") ?? "1"];
+  if (name === null || SOURCES.some((source) => given.has(source))) return null;
+  // The name leads to a file, which must be in the folder of tours.
+  if (!/^[\w-]{1,100}$/.test(name)) throw new Error(`This site has no tour "${name}".`);
+  if (!/^[1-9]\d{0,2}$/.test(step)) throw new Error(`"${step}" is not the number of a step.`);
+  return { name, step: Number(step) };
+}
+
 /** Null if the query names no run. Throws an Error whose message is meant for the user. */
 export function parseLink(query: string): Link | null {
   if (query.length > MAX_LENGTH)

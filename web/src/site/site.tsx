@@ -3,12 +3,12 @@ import { render } from "preact";
 import { useEffect } from "preact/hooks";
 import { percent } from "../format";
 import { CopyButton } from "../parts/command";
-import { PlayApp } from "../play/app";
+import { showRun } from "../play/app";
 import { Player, type TakenAction } from "../play/player";
-import type { Opening } from "../play/requests";
+import type { Opening, TourOpening } from "../play/requests";
 import { Server } from "../play/server";
 import type { SiteData } from "./data";
-import { type Link, parseLink, queryOf } from "./link";
+import { type Link, type TourLink, parseLink, parseTourLink, queryOf } from "./link";
 import { StartPage } from "./start_page";
 import { missingFeature, toWorker } from "./worker";
 
@@ -58,17 +58,30 @@ async function repeatActions(server: Server, link: Link, say: (step: string) => 
   return { taken, problem: "" };
 }
 
-async function openRun(site: SiteData, link: Link, say: (step: string) => void): Promise<Player> {
-  const opening = openingOf(site, link);
+async function openSession(opening: Opening | TourOpening, say: (step: string) => void) {
+  say("Loading the simulator…");
   const server = new Server(
-    toWorker(site.revision, (share) =>
+    toWorker(opening.revision, (share) =>
       say(share < 1 ? `Loading the simulator: ${percent(share)}` : "Starting the run…"),
     ),
   );
   document.title = `${await server.ask<string>("open", opening)} · Seedbed`;
+  return server;
+}
+
+async function openTour({ revision }: SiteData, link: TourLink, say: (step: string) => void) {
+  const server = await openSession({ tour: `tours/${link.name}.textproto`, revision }, say);
+  const action = { kind: "step", step: link.step - 1 } as const;
+  const player = new Player(server, await server.act({ version: 0, after: 0, time_us: 0, action }));
+  await player.beginAt(player.startUs);
+  return player;
+}
+
+async function openRun(site: SiteData, link: Link, say: (step: string) => void): Promise<Player> {
+  const server = await openSession(openingOf(site, link), say);
   const { taken, problem } = await repeatActions(server, link, say);
   const player = new Player(server, await server.events({ after: 0, version: 0 }));
-  await player.beginAt(link.timeUs);
+  await player.beginAt(link.timeUs || (taken.length > 0 ? 0 : player.startUs));
   player.actions = taken;
   const otherVersion =
     link.version && link.version !== site.version
@@ -100,18 +113,29 @@ function LinkControls({ site, link, player }: { site: SiteData; link: Link; play
   );
 }
 
+/** Keeps the step of a tour in the page's address. */
+function TourControls({ name, player }: { name: string; player: Player }) {
+  const { position } = player.play.tour!;
+  const query = `?tour=${name}${position > 0 ? `&step=${position + 1}` : ""}`;
+  useEffect(() => history.replaceState(null, "", query), [query]);
+  return <a href={location.pathname}>All systems</a>;
+}
+
 export async function startSite(root: HTMLElement, site: SiteData) {
   const say = (step: string) => render(<p class="banner working">{step}</p>, root);
   let problem = missingFeature();
   try {
+    const tour = problem ? null : parseTourLink(location.search);
+    if (tour) {
+      const player = await openTour(site, tour, say);
+      const controls = () => <TourControls name={tour.name} player={player} />;
+      return showRun(root, { player, controls });
+    }
     const link = problem ? null : parseLink(location.search);
     if (link) {
-      say("Loading the simulator…");
       const player = await openRun(site, link, say);
-      // The views keep their own place behind the '#', and the cursor follows that.
-      if (!location.hash) history.replaceState(null, "", `#view=play&event=${player.cursor.event}`);
       const controls = () => <LinkControls site={site} link={link} player={player} />;
-      return render(<PlayApp player={player} controls={controls} />, root);
+      return showRun(root, { player, controls });
     }
   } catch (error) {
     problem = (error as Error).message;

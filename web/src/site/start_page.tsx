@@ -1,6 +1,8 @@
-// The start page of the static site: each system with its puzzles, planted bugs and scenarios.
+// The start page of the static site: a picture for each system's tour. The puzzles, planted bugs and
+// scenarios are folded away.
 import { useTheme } from "../theme";
 import type { SiteData, System } from "./data";
+import { SYSTEM_PICTURES } from "./system_pictures";
 
 interface Introduction {
   title: string;
@@ -39,20 +41,22 @@ const INTRODUCTIONS = new Map<string, Introduction>(
   }),
 );
 
-function SystemCard({ site, system }: { site: SiteData; system: System }) {
-  const { name, scenarios, bugs } = system;
-  const { title, text, run } = INTRODUCTIONS.get(name) ?? {
+const introductionOf = ({ name, scenarios }: System): Introduction =>
+  INTRODUCTIONS.get(name) ?? {
     title: name,
     text: scenarios[0].description,
     run: `scenario=${scenarios[0].name}`,
   };
+
+function SystemCard({ site, system }: { site: SiteData; system: System }) {
+  const { name, scenarios, bugs } = system;
+  const { title, run } = introductionOf(system);
   const puzzles = site.puzzles
     .filter(({ scenario }) => scenario.startsWith(`${name}/`))
     .toSorted((a, b) => +b.warm_up - +a.warm_up);
   return (
     <section class="card" aria-label={title}>
       <h2>{title}</h2>
-      <p>{text}</p>
       <p class="ways">
         <a href={`?${run}&quiet=1`}>Send your own requests</a>
         <a href={`?${run}`}>Watch busy clients</a>
@@ -92,9 +96,26 @@ function SystemCard({ site, system }: { site: SiteData; system: System }) {
   );
 }
 
+function TourCard({ system }: { system: System }) {
+  const { title, text } = introductionOf(system);
+  const Picture = SYSTEM_PICTURES.get(system.name);
+  return (
+    <a class="tour-card" href={`?tour=${system.name}`}>
+      {Picture && <Picture />}
+      <h2>{title}</h2>
+      <p>{text}</p>
+      <b>Take the tour</b>
+    </a>
+  );
+}
+
 /** `problem` says why the page cannot show a run; it may be empty. */
 export function StartPage({ site, problem }: { site: SiteData; problem: string }) {
   const [, toggleTheme] = useTheme();
+  const hasTour = (system: System) => site.tours.some(({ name }) => name === system.name);
+  const otherTours = site.tours.filter(
+    ({ name }) => !site.systems.some((one) => one.name === name),
+  );
   return (
     <main class="start">
       <div class="title">
@@ -108,16 +129,29 @@ export function StartPage({ site, problem }: { site: SiteData; problem: string }
         </p>
       )}
       <p>
-        Seedbed runs real implementations of these protocols in your browser, on a simulated network
-        with simulated disks. Send a request, crash a server or drop a message, and checks tell you
-        whether the system has kept its promises. The address always leads to the moment that you
-        see, so you can share it.
+        Real implementations of five protocols run in your browser, on a simulated network. Choose
+        one, and a short tour shows you how it works and what happens when it fails.
       </p>
-      <div class="systems">
-        {site.systems.map((system) => (
-          <SystemCard site={site} system={system} />
+      <div class="tour-cards">
+        {site.systems.filter(hasTour).map((system) => (
+          <TourCard system={system} />
         ))}
       </div>
+      <p class="ways further">
+        {otherTours.map(({ name, title }) => (
+          <a href={`?tour=${name}`}>{title}</a>
+        ))}
+        <a href="course/index.html">A course on Raft</a>
+        <a href="exercise.html">Exercises in Python</a>
+      </p>
+      <details class="everything">
+        <summary>Free play, and all puzzles, planted bugs and scenarios</summary>
+        <div class="systems">
+          {site.systems.map((system) => (
+            <SystemCard site={site} system={system} />
+          ))}
+        </div>
+      </details>
       <p class="muted">
         Seedbed {site.version} · <a href="licenses.txt">Licenses</a>
       </p>

@@ -1,6 +1,6 @@
 // What happened last, in words: the visible events of the latest microsecond that has any.
-import { wording } from "../../model/words";
 import { isVisible } from "../cursor";
+import { boardWording } from "../message_types";
 import type { Player } from "../player";
 
 const MAX_EVENTS = 6;
@@ -15,7 +15,7 @@ export function Caption({ player: { model, cursor, isRunning } }: { player: Play
   return (
     <p class="stage-caption" aria-live={isRunning ? "off" : "polite"}>
       {rows.slice(0, MAX_EVENTS).map((row, i) => {
-        const { who, what, text, colour } = wording(model, row);
+        const { who, what, text, colour } = boardWording(model, row);
         return (
           <span title={text}>
             {i > 0 && " · "}

@@ -1,32 +1,27 @@
-// A node on the stage, with its status and its role.
+// A node on the stage, with its status, its role and its accounts.
 import { nodeSummary } from "../node_summary";
 import type { SelectionProps } from "../selection";
-import { HEIGHT, type Spot, abridged } from "./layout";
+import { LINE_HEIGHT, type Line } from "./labels";
+import { type Spot, abridged, labelBox } from "./layout";
 
-const LINE_HEIGHT = 15;
+interface NodeProps extends SelectionProps {
+  node: number;
+  spot: Spot;
+  lines: Line[];
+  wanted?: string;
+}
 
-export function StageNode({
-  player,
-  selection,
-  select,
-  node,
-  spot,
-}: SelectionProps & { node: number; spot: Spot }) {
-  const { name, part, is_server } = player.model.nodes[node];
-  const { status, role, leads } = nodeSummary(player, node);
+export function StageNode({ player, selection, select, node, spot, lines, wanted }: NodeProps) {
+  const { name, is_server } = player.model.nodes[node];
+  const { status, leads } = nodeSummary(player, node);
   const { x, y, radius, labelLength } = spot;
-  const state = status === "up" ? role : status;
-  const lines = [is_server ? part : "", is_server || status !== "not started" ? state : ""].filter(
-    Boolean,
-  );
-  // Labels stand outside the ring, clear of the messages.
-  const isAbove = is_server && y < HEIGHT / 2 - 1;
-  const top = isAbove ? -radius - LINE_HEIGHT * lines.length : radius + LINE_HEIGHT - 1;
-  const description = [name, part, status, role].filter(Boolean).join(", ");
+  const box = labelBox(spot, lines);
+  const top = box.y - y - (box.height - LINE_HEIGHT) / 2;
+  const description = [name, ...lines.map(({ text }) => text)].join(", ");
   const choose = () => select({ kind: "node", node });
   return (
     <g
-      class={leads ? "stage-node leads" : "stage-node"}
+      class={`stage-node ${leads ? "leads" : ""} ${name === wanted ? "wanted" : ""}`}
       transform={`translate(${x} ${y})`}
       role="button"
       tabindex={0}
@@ -42,13 +37,13 @@ export function StageNode({
       <circle class={is_server ? "disc" : "disc thin"} r={radius} />
       <text
         class="name"
-        font-size={Math.max(Math.min(10, radius), radius * Math.min(0.72, 3 / name.length))}
+        font-size={Math.max(Math.min(12, radius), radius * Math.min(0.72, 3 / name.length))}
       >
         {name}
       </text>
-      {lines.map((line, i) => (
-        <text class={line === state ? "label" : "label muted"} y={top + i * LINE_HEIGHT}>
-          {abridged(line, labelLength)}
+      {lines.map(({ kind, text }, i) => (
+        <text class={`label of-${kind}`} y={top + i * LINE_HEIGHT}>
+          {kind === "accounts" ? text : abridged(text, labelLength)}
         </text>
       ))}
     </g>

@@ -1,31 +1,50 @@
 // The stage: the nodes, their links, and the messages that move between them.
-import { useMemo } from "preact/hooks";
+import { useMemo, useRef } from "preact/hooks";
 import type { SelectionProps } from "../selection";
-import { HEIGHT, WIDTH, layOutStage } from "./layout";
+import { useSize } from "../size";
+import { linesOf, maxLines } from "./labels";
+import { labelBox, layOutStage, stageSize } from "./layout";
 import { Links } from "./links";
 import { Messages } from "./messages";
 import { StageNode } from "./node";
 import { Timers } from "./timers";
 
-export function Stage(props: SelectionProps) {
-  const { model, cursor } = props.player;
-  const layout = useMemo(() => layOutStage(model), [model]);
+/** `wanted` names the node that a tour asks the user to click. */
+export function Stage(props: SelectionProps & { wanted?: string }) {
+  const { player, selection, wanted } = props;
+  const { model, cursor } = player;
+  const frame = useRef<HTMLDivElement>(null);
+  const { width, height } = stageSize(
+    useSize(() => frame.current!, true),
+    maxLines(player),
+  );
+  const layout = useMemo(
+    () => layOutStage(model, { width, height }, maxLines(player)),
+    [model, width, height],
+  );
+  const nodes = useMemo(
+    () => [...layout].map(([node, spot]) => ({ node, spot, lines: linesOf(player, node) })),
+    [layout, cursor.event],
+  );
   const network = useMemo(
     () => (
       <g>
         <Links {...props} layout={layout} />
-        {[...layout].map(([node, spot]) => (
-          <StageNode key={node} {...props} node={node} spot={spot} />
+        {nodes.map((one) => (
+          <StageNode key={one.node} {...props} {...one} />
         ))}
       </g>
     ),
-    [model, cursor.event, props.selection],
+    [nodes, selection, wanted],
   );
+  const labels = nodes.map(({ spot, lines }) => labelBox(spot, lines));
   return (
-    <svg class="stage" viewBox={`0 0 ${WIDTH} ${HEIGHT}`} role="group" aria-label="Nodes">
-      {network}
-      <Timers player={props.player} layout={layout} />
-      <Messages {...props} layout={layout} />
-    </svg>
+    <div ref={frame} class="stage">
+      <svg viewBox={`0 0 ${width} ${height}`} role="group" aria-label="Nodes">
+        {network}
+        <Timers player={player} layout={layout} />
+        <Messages {...props} layout={layout} labels={labels} />
+      </svg>
+    </div>
   );
 }
