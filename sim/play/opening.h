@@ -11,8 +11,8 @@
 
 namespace seedbed::play {
 
-// A step of a tour, with the run and the moment that the page shows for it. tour.proto describes the
-// texts.
+// A step of a tour, with the run and the moment that the page shows for it.
+// tour.proto describes the texts.
 struct RehearsedStep {
   std::string say;
   std::string press;

@@ -1,5 +1,5 @@
-// AccountView: where a system keeps the accounts of the workload `bank`, and what they hold, for the
-// stage of `play`. It only reads events, so a run has the same events and hash with and without it.
+// AccountView: where a system keeps the accounts of the workload `bank`, and what they hold, for
+// the stage of `play`. It only reads events, so it changes no event and no hash of a run.
 //
 //   const AccountView kAccounts("calvin", keepers_of, make_balance_reader);
 //

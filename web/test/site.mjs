@@ -169,7 +169,7 @@ for (const [name, claims] of Object.entries(CLAIMS)) {
     withSite(`?tour=${name}`, follow, withoutMotion));
 }
 
-test("a tour shows the same step after hasty clicks, a wrong click, Back and a reload", async () => {
+test("a tour shows the same step after hasty and wrong clicks, Back and a reload", async () => {
   const stepOf = async (page) => ({
     sentence: await sentenceOf(page),
     shown: await textsOf(page, ".stage-node, .stage-message, .play-picture, [role=timer]"),
@@ -195,7 +195,7 @@ test("a tour shows the same step after hasty clicks, a wrong click, Back and a r
   });
 });
 
-test("a teacher's tour needs only its file, its text stays text, and a mistake has a line", async () => {
+test("a teacher's tour is one file, its text stays text, and a mistake has a line", async () => {
   const head = `title: "${MARKUP}"\nscenario: "raft/calm"\nquiet_start: true\n`;
   const serve = (body) =>
     context.route("**/tours/mine.textproto*", (route) => route.fulfill({ body }));

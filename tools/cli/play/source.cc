@@ -30,7 +30,7 @@ Reproducer changed_reproducer(const PlayArguments& arguments, const Context& con
   return reproducer;
 }
 
-// The name of a built-in tour goes before that of a file, as `learn start raft` makes a folder raft.
+// The name of a built-in tour takes precedence over that of a file.
 std::filesystem::path file_of_tour(const std::string& name, const Context& context) {
   std::set<std::string> names;
   for (const auto& entry :

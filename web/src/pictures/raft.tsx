@@ -6,8 +6,9 @@ import { type Server, integerOf, listOf, textOf } from "./servers";
 
 const COLUMNS = 14;
 const COLUMNS_WITH_COMMANDS = 8;
-const COLUMNS_ON_A_PHONE = 5;
-const PHONE_WIDTH = 600;
+// A projector and a phone have room for fewer entries of a legible size.
+const COLUMNS_IN_NARROW_WINDOW = 5;
+const NARROW_WINDOW = 1100;
 const MAX_REPORTS_OF_ENTRIES = 500;
 const TERM_COLOURS = 5;
 const MAX_APPLIED_ENTRIES = 500;
@@ -145,7 +146,8 @@ function Role({ log }: { log: Log }) {
 
 function LogTable({ logs, hasVotes }: { logs: Log[]; hasVotes: boolean }) {
   const hasCommands = logs.some(({ server }) => server.track("state", "new_entries"));
-  const withCommands = innerWidth <= PHONE_WIDTH ? COLUMNS_ON_A_PHONE : COLUMNS_WITH_COMMANDS;
+  const withCommands =
+    innerWidth <= NARROW_WINDOW ? COLUMNS_IN_NARROW_WINDOW : COLUMNS_WITH_COMMANDS;
   const indexes = chooseIndexes(logs, hasCommands ? withCommands : COLUMNS);
   const commands = logs.map(({ server }) => commandsOf(server, indexes[0]));
   const classes = indexes.map((index, column) =>

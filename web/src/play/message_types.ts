@@ -6,7 +6,7 @@ import { boardWords } from "../pictures/board_words";
 // Red is kept for a message that is lost.
 const COLOURS = ["accent", "violet", "good", "doubt"];
 
-// The types that meet in one picture differ as far as four colours allow. Those of clients are green.
+// The types that meet in one picture differ as far as four colours allow. Clients' are green.
 const TYPES_BY_COLOUR = [
   ["AppendEntries", "Decide", "Perform", "Gossip"],
   ["RequestVote", "Prepare", "Reads"],
@@ -14,7 +14,7 @@ const TYPES_BY_COLOUR = [
   ["InstallSnapshot", "Work", "Inquire", "AskPeer", "Batches", "Ask"],
 ];
 
-/** The class that colours a message. It depends only on its type; a reply has that of its request. */
+/** The class that colours a message. It depends only on its type, or on that of its request. */
 export function colourOf({ events }: Model, row: number): string {
   const type = events.label(row).replace(/( reply|Response|_ok)$/, "");
   const listed = TYPES_BY_COLOUR.findIndex((types) => types.includes(type));

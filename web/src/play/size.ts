@@ -6,7 +6,7 @@ export interface Size {
   height: number;
 }
 
-/** The height is 0 on a narrow screen, unless `isFixed`: there an element grows with its content. */
+/** The height is 0 on a narrow screen, where elements grow with their content, unless `isFixed`. */
 export function useSize(element: () => Element, isFixed = false): Size {
   const [size, setSize] = useState({ width: 0, height: 0 });
   useLayoutEffect(() => {

@@ -1,5 +1,5 @@
-// The start page of the static site: a picture for each system's tour. The puzzles, planted bugs and
-// scenarios are folded away.
+// The start page of the static site: a picture for each system's tour.
+// The puzzles, planted bugs and scenarios are folded away.
 import { useTheme } from "../theme";
 import type { SiteData, System } from "./data";
 import { SYSTEM_PICTURES } from "./system_pictures";

@@ -39,7 +39,7 @@ export function stagedNodes({ nodes, present }: Model): number[] {
   return [...nodes.keys()].filter(isStaged);
 }
 
-/** The size in its own units of a stage that has that many pixels, and that many lines in a label. */
+/** The size in its own units of a stage with that many pixels, and that many lines in a label. */
 export function stageSize({ width, height }: Size, lines: number): Size {
   if (width === 0 || height === 0) return NATURAL_SIZE;
   const scaleFor = (size: Size) => Math.min(width / size.width, height / size.height);
