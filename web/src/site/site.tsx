@@ -122,8 +122,9 @@ function TourControls({ name, player }: { name: string; player: Player }) {
 }
 
 export async function startSite(root: HTMLElement, site: SiteData) {
-  const say = (step: string) => render(<p class="banner working">{step}</p>, root);
   let problem = missingFeature();
+  // The download of the simulator goes on after a file has been found missing.
+  const say = (step: string) => problem || render(<p class="banner working">{step}</p>, root);
   try {
     const tour = problem ? null : parseTourLink(location.search);
     if (tour) {
