@@ -178,22 +178,25 @@ test("a crash shows its traceback, and a limit of the browser is named", () =>
 
 test("clocks and random bytes repeat, and each incarnation has its own files and modules", () =>
   withExercise("unique-ids", async (page) => {
-    const program = `import datetime, os, random, time, uuid
+    const program = `import datetime, logging, os, random, time, uuid
 from seedbed import Node
 node = Node()
 assert not os.path.exists("own") and not os.path.exists("/tmp/own") and not hasattr(random, "mark")
 for path in ("own", "/tmp/own"):
     with open(path, "w") as file: file.write(node.id)
 random.mark = node.id
+logging.basicConfig(level=logging.INFO)
 @node.on("generate")
 def generate(request):
     assert open("own").read() == open("/tmp/own").read() == random.mark == node.id
+    logging.info("an id")
     time.sleep(0.01)
     return {"id": f"{uuid.uuid4()} {time.monotonic()} {datetime.datetime.now()} {os.getpid()}"}
 node.run()
 `;
     await typeProgram(page, program);
-    assert.equal((await grade(page, "crashes")).crashes, 30, await page.innerText(".results"));
+    await grade(page);
+    assert.match(await page.innerText("[role=status]"), /^100 /, await page.innerText(".results"));
   }));
 
 test("the course opens its experiments and its editor, and has no dead link", () =>

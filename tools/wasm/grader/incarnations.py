@@ -1,20 +1,24 @@
 """Runs the nodes of an exercise in one interpreter, each as if it were a process of its own.
 
-An incarnation has its own copies of the learner's program, of seedbed.py and of `random`. It shares
-the rest of the standard library. python_nodes.mjs gives it its files, clocks and entropy.
+An incarnation has its own copies of the learner's program, of seedbed.py, and of the modules of the
+standard library that hold a program's settings. It shares the other modules. python_nodes.mjs gives
+it its files, clocks and entropy.
 
 The garbage collector runs only when an incarnation ends. It would otherwise run the `finally`
 blocks of one node's abandoned tasks during a step of another node.
 """
 
 import asyncio
+import atexit
+import contextvars
 import errno
 import functools
 import gc
+import importlib.abc
+import importlib.util
 import io
 import linecache
 import os
-import random
 import signal
 import sys
 import threading
@@ -22,6 +26,7 @@ import time
 import traceback
 import types
 from collections.abc import Callable
+from importlib.machinery import ModuleSpec
 from typing import Any, NoReturn
 
 PROGRAM = "node.py"
@@ -30,7 +35,8 @@ MAX_OUTPUT = 16 << 20  # in one step, as in ChildLimits
 KEPT_ERRORS = 16 << 10
 SEPARATOR = "\x1e"
 ERRORS_OF_A_BROWSER = (errno.ENOSYS, errno.ENOTSUP, errno.EACCES)
-RANDOM = vars(random)["__loader__"].get_code("random")
+PRIVATE_MODULES = ("random", "logging", "logging.config", "logging.handlers")
+OWN_MODULES = ("__main__", "seedbed", *PRIVATE_MODULES)
 
 
 class Stopped(BaseException):
@@ -61,12 +67,36 @@ def compiled(name: str, text: str) -> types.CodeType:
     return compile(text, name, "exec", dont_inherit=True)
 
 
+class PrivateModules(importlib.abc.MetaPathFinder, importlib.abc.Loader):
+    """Imports each of PRIVATE_MODULES as often as it is asked to, but compiles it only once."""
+
+    def __init__(self) -> None:
+        self.specs: dict[str, Any] = {
+            name: importlib.util.find_spec(name) for name in PRIVATE_MODULES
+        }
+        self.codes: dict[str, types.CodeType] = {}
+
+    def find_spec(self, name: str, _path: object, _target: object = None) -> ModuleSpec | None:
+        if name not in self.specs:
+            return None
+        spec = ModuleSpec(name, self)
+        spec.submodule_search_locations = self.specs[name].submodule_search_locations
+        return spec
+
+    def exec_module(self, module: types.ModuleType) -> None:
+        name = module.__name__
+        if name not in self.codes:
+            self.codes[name] = self.specs[name].loader.get_code(name)
+        exec(self.codes[name], vars(module))
+
+
 class Incarnation:
     running: "Incarnation"
 
     def __init__(self, program: str, library: str) -> None:
         self.sources = {PROGRAM: program, LIBRARY: library}
-        self.modules = {name: types.ModuleType(name) for name in ("random", "seedbed", "__main__")}
+        self.modules = {name: types.ModuleType(name) for name in ("seedbed", "__main__")}
+        self.context = contextvars.Context()  # which has the settings of `decimal`, for example
         self.stdin, self.output, self.errors = Input(), io.StringIO(), io.StringIO()
         self.node: Any = None
         self.ending: tuple[str, str] | None = None  # the name of a Cause, and a verb phrase
@@ -79,13 +109,11 @@ class Incarnation:
         self.enter()
         self.stdin.line, self.limit_ms = line, limit_ms
         try:
-            if self.node is None:
-                self.start()
-            else:
-                self.node._begin_step()
-            self.node._finish_step()
+            self.context.run(self.start if self.node is None else self.node._begin_step)
+            self.context.run(self.node._finish_step)
         except BaseException as error:
             self.note_end(error)
+        self.leave()
         if self.output.tell() + self.errors.tell() > MAX_OUTPUT:
             self.ending = ("flood", f"printed more than {MAX_OUTPUT >> 20} MiB at once")
         output, errors = take_text(self.output), take_text(self.errors)[-KEPT_ERRORS:]
@@ -94,11 +122,10 @@ class Incarnation:
 
     def end(self) -> str:
         """Frees the program's objects, and returns the obstacle that it has met."""
+        self.modules, self.node, self.context = {}, None, contextvars.Context()
         self.enter()
-        for name in self.modules:
-            del sys.modules[name]
-        self.modules, self.node = {}, None
         gc.collect()
+        self.leave()
         return self.obstacle
 
     def enter(self) -> None:
@@ -106,11 +133,13 @@ class Incarnation:
         sys.modules.update(self.modules)
         sys.stdin, sys.stdout, sys.stderr = self.stdin, self.errors, self.errors
 
+    def leave(self) -> None:
+        self.modules = take_own_modules()
+
     def start(self) -> None:
         """Runs the program up to its call of node.run()."""
         for name, text in self.sources.items():
             linecache.cache[name] = (len(text), None, text.splitlines(keepends=True), name)
-        exec(RANDOM, vars(self.modules["random"]))
         self.process_id = 2 + int.from_bytes(os.urandom(2))
         library = self.run_file(LIBRARY, "seedbed")
         library._take_stdout = lambda: self.output
@@ -166,6 +195,10 @@ class Incarnation:
             self.obstacle = "needs an operating system"
 
 
+def take_own_modules() -> dict[str, types.ModuleType]:
+    return {name: sys.modules.pop(name) for name in OWN_MODULES if name in sys.modules}
+
+
 def take_text(stream: io.StringIO) -> str:
     text = stream.getvalue()
     if text:
@@ -197,6 +230,7 @@ def prepare(advance_clock: Callable[[float], None]) -> Callable[[str, str], Inca
     signal.signal(signal.SIGINT, stop_endless_step)
     asyncio._set_running_loop(None)
     replacements: list[tuple[object, str, object]] = [
+        (atexit, "register", lambda function, *_, **__: function),  # as in a process that is killed
         (os, "_exit", lambda status: Incarnation.running.exit(status)),
         (os, "getpid", lambda: Incarnation.running.process_id),
         (time, "sleep", lambda seconds: advance_clock(float(seconds))),
@@ -205,6 +239,8 @@ def prepare(advance_clock: Callable[[float], None]) -> Callable[[str, str], Inca
     for owner, name, replacement in replacements:
         setattr(owner, name, replacement)
     sys.argv = [PROGRAM]
+    sys.meta_path.insert(0, PrivateModules())
+    take_own_modules()
     gc.disable()
     gc.freeze()  # a collection then visits only the objects of the nodes
     return Incarnation
