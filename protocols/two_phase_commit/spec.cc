@@ -6,7 +6,6 @@
 
 #include "protocols/parts/replicated/placement.h"
 #include "protocols/raft/spec_group.h"
-#include "protocols/two_phase_commit/balances.h"
 #include "protocols/two_phase_commit/calls.h"
 #include "protocols/two_phase_commit/checks/cleanup.h"
 #include "protocols/two_phase_commit/checks/decisions.h"
@@ -16,6 +15,7 @@
 #include "protocols/two_phase_commit/coordinator.h"
 #include "protocols/two_phase_commit/participant.h"
 #include "protocols/two_phase_commit/spans.h"
+#include "protocols/two_phase_commit/spec_balances.h"
 #include "protocols/two_phase_commit/words.h"
 #include "sim/check/payload.h"
 #include "sim/check/replicas/work_meter.h"

@@ -1,4 +1,4 @@
-#include "protocols/two_phase_commit/balances.h"
+#include "protocols/two_phase_commit/spec_balances.h"
 
 #include <map>
 #include <utility>
