@@ -38,6 +38,7 @@ export function Editor(props: EditorProps) {
         keymap.of([{ key: "Mod-Enter", run: grade }, indentWithTab]),
         basicSetup,
         python(),
+        EditorView.lineWrapping,
         indentUnit.of("    "),
         syntaxHighlighting(HIGHLIGHTS),
         EditorView.editable.of(props.onChange !== undefined),

@@ -111,7 +111,9 @@ export function Workbench({ exercise, next }: WorkbenchProps) {
           {grading.running ? "Stop" : "Grade"}
         </button>
         <button onClick={() => downloadFolder(exercise, program, grading.results)}>Download</button>
-        <button onClick={toggleTheme}>Theme</button>
+        <button class="theme" onClick={toggleTheme}>
+          Theme
+        </button>
       </header>
       <main class="workbench" data-tab={tab}>
         <nav aria-label="Views">
