@@ -259,6 +259,7 @@ class NodeTogether(TogetherCase):
         self.write("package.json", '{"scripts": {"test": "node --test"}}')
         self.write("a.test.js", """const { describe, it } = require("node:test");
             const assert = require("node:assert");""" + self.BODY)
+        self.environment["YARN_ENABLE_IMMUTABLE_INSTALLS"] = "false"  # the default in CI
         self.call("yarn", "install")
         self.expect_results("yarn", "test")
 
