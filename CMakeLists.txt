@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-project(seedbed VERSION 0.6.0 LANGUAGES CXX)
+project(seedbed VERSION 0.7.0 LANGUAGES CXX)
 
 # A project that adds this one to its own gets the libraries, and builds those that it links. The
 # rest it has to ask for.
