@@ -16,10 +16,10 @@ TESTED_WITH_THE_CODE = {
     "docs/guide/long_runs.md",
     "docs/guide/outside_services.md",
     "docs/guide/real_servers.md",
-    "docs/guide/your_own_workload.md",
     "docs/reference/defaults.md",
     "docs/reference/faults.md",
     "docs/reference/isolation.md",
+    "docs/reference/libraries/pytest.md",
     "docs/reference/libraries/server_clients.md",
     "docs/reference/syscalls.md",
 }
