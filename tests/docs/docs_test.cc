@@ -131,10 +131,9 @@ INSTANTIATE_TEST_SUITE_P(Of, Commands, ::testing::ValuesIn(pages_with_commands()
                          [](const auto& info) { return fs::path(info.param).stem().string(); });
 
 TEST(Pages, TheProtocolOfOnesOwnIsTheOneThatIsBuilt) {
-  const std::string page = read(kRoot / "docs/guide/your_own_protocol.md");
-  const size_t second_part = page.find("## A replicated register");
-  for (const std::string& problem : code_problems(
-           page.substr(second_part), {read(kRoot / "tests/consumer/register/register.cc")})) {
+  const std::string page = read(kRoot / "docs/reference/libraries/protocols_in_cpp.md");
+  for (const std::string& problem :
+       code_problems(page, {read(kRoot / "tests/consumer/register/register.cc")})) {
     ADD_FAILURE() << problem;
   }
   // The template is copied for users, so it has no marks.
@@ -144,7 +143,8 @@ TEST(Pages, TheProtocolOfOnesOwnIsTheOneThatIsBuilt) {
   };
   const std::string code = unspaced(read(kRoot / "nodes/cpp/protocol/lease.cc") +
                                     read(kRoot / "nodes/cpp/protocol/lease_test.cc"));
-  for (const std::string& block : code_blocks(page.substr(0, second_part), "cpp"))
+  const std::string guide = read(kRoot / "docs/guide/your_own_protocol.md");
+  for (const std::string& block : code_blocks(guide, "cpp"))
     EXPECT_NE(code.find(unspaced(block)), std::string::npos) << block;
 }
 
