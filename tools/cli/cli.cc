@@ -60,7 +60,7 @@ More: {0} help, and {0} help COMMAND.
 )";
 
 constexpr const char* kShortHelpOnOwnPrograms =
-    R"(  seedbed init --lang python demo       create a sample project with a test
+    R"(  seedbed init --template application   create a sample application with a bug
   seedbed hunt compose.yaml             test your application under faults
   seedbed exec --seeds 200 -- COMMAND   make a flaky test fail repeatably
 )";

@@ -1,4 +1,4 @@
-// A replicated register, built outside the tree: docs/guide/your_own_protocol.md.
+// A replicated register, built outside the tree: docs/reference/libraries/protocols_in_cpp.md.
 #include <algorithm>
 #include <map>
 #include <memory>

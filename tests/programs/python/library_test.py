@@ -91,7 +91,7 @@ def test_built_in_models_and_workloads_judge_functions(project):
 def test_the_example_is_short_and_the_guide_quotes_it():
     example = (ROOT / "nodes/python/project/test_job_queue.py").read_text()
     assert len(example.splitlines()) < 80
-    guide = (ROOT / "docs/guide/your_own_workload.md").read_text()
+    guide = (ROOT / "docs/reference/libraries/pytest.md").read_text()
     walk_through = guide.split("\n## Assertions")[0]
     blocks = re.findall(r"```python\n(.*?)```", walk_through, re.S)
     assert blocks and all(block in example for block in blocks)
