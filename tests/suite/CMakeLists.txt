@@ -1,3 +1,4 @@
 # tools/test itself.
 seedbed_python_suites(Suite suite_test.py
-  QUICK Pages Parts Timer Outcomes.test_a_stage_that_failed SLOW Outcomes Record Ci)
+  QUICK Pages Parts Timer Frameworks Outcomes.test_a_stage_that_failed Counts.test_each_case
+  SLOW Outcomes Counts Record Ci)

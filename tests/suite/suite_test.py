@@ -19,6 +19,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 sys.path.append(str(ROOT / "tools/dev"))
 
+from suite.cases import read_cases  # noqa: E402
 from suite.tree import is_page  # noqa: E402
 
 # Folders of tests.
@@ -27,7 +28,7 @@ PAGES = {"docs", "tidy"}
 EMPTY = {"compose", "fuzz", "history", "images", "traffic", "released", "setup"}
 SYSTEMS = ("raft", "saga", "calvin", "dynamo", "cache", "outbox")
 SOURCES = ("sim/guest/kernel.cc", "docs/STYLE.md", "docs/reference/faults.md",
-           "tests/raft/cluster.cc", "tests/smoke/smoke_test.py")
+           "tests/raft/cluster.cc")
 # A test takes its exit status from the file of its name in $ANSWERS.
 TEST = 'echo "$1" >>"$ANSWERS/ran"; echo "said by $1"; sh "$ANSWERS/$1" 2>/dev/null; s=$?\n' \
        '[ -e "$ANSWERS/$1" ] || s=0; exit $s'
@@ -46,7 +47,22 @@ rule compile
 build kernel.o: compile ../../sim/guest/kernel.cc
 build all seedbed timed_test planted_mistake determinism_runner servers_test {}: phony kernel.o
 """
+# It reports one case into the last destination among its options.
+FAKE_NODE = """for word; do case $word in *-destination=*) report=${word#*=} ;; esac; done
+echo '<testsuites><testcase name="hashes"/></testsuites>' >"$report"
+"""
 PLANTED_MISTAKE = 'echo report >"${0%/bin/*}/sanitizer_reports/report.1"'
+PYTHON_CASES, CASES = ROOT / "tools/dev/cmake/python_cases.py", ROOT / "tools/dev/suite/cases.py"
+NODE = shutil.which("node")
+PASSES = "def test_passes(self): pass"
+SKIPS = "def test_skips(self): self.skipTest('needs Go')"
+FAILS = "def test_fails(self): self.fail()"
+
+
+def script_of(*members):
+    """A script with the suite A."""
+    body = "".join(f"    {line}\n" for member in members for line in member.splitlines())
+    return f"import unittest\nclass A(unittest.TestCase):\n{body}unittest.main()\n"
 
 
 class Case(unittest.TestCase):
@@ -81,8 +97,11 @@ class Case(unittest.TestCase):
         self.script("tools/dev/other_worlds", "")
         self.script("tools/dev/compare_engine", "")
         self.script("tools/dev/play_site", "")
-        self.script("build/wasm/toolchain/bin/node", "")
-        self.script("tests/commands/page/with_packages", "")
+        self.script("build/wasm/toolchain/bin/node", FAKE_NODE)
+        self.script("tests/commands/page/with_packages", 'exec ./test "browser_$2"')
+        for task in "site", "exercises":
+            self.answer(f"browser_{task}", f"{CASES} node build/wasm/toolchain/bin/node")
+        self.append("tests/smoke/smoke_test.py", script_of("def test_runs(self): pass"))
         self.script("tools/dev/newest", 'cd "${0%/tools/*}" && mkdir -p build/newest && '
                                         "cp -rT fake_build build/newest/build && ./test newest")
         self.script("../bin/aarch64-linux-gnu-g++", "exec ./test aarch64")
@@ -188,6 +207,147 @@ class Outcomes(Case):
             self.run_suite(mode, "pages")
             packages = set((self.answers / "packages").read_text().split())
             self.assertEqual(packages & {"clang-tidy", "slurmd"}, expected)
+
+
+class Counts(Case):
+    """The last line, if the folder `raft` has a suite that is registered as the real ones are."""
+
+    def setUp(self):
+        super().setUp()
+        project, build = self.place / "project", self.clone / "build/release"
+        project.mkdir()
+        (project / "CMakeLists.txt").write_text(f"""
+            cmake_minimum_required(VERSION 3.22)
+            project(fake NONE)
+            enable_testing()
+            include({ROOT}/tools/dev/cmake/SeedbedTests.cmake)
+            add_executable(seedbed IMPORTED)
+            set_target_properties(seedbed PROPERTIES IMPORTED_LOCATION /bin/true)
+            set(PROJECT_BINARY_DIR {build})
+            seedbed_python_suites(Raft a_test.py QUICK A)""")
+        subprocess.run(["cmake", "-G", "Ninja", "-S", project, "-B", project / "build"],
+                       capture_output=True, check=True)
+        self.script("../bin/timed_test", 'shift 2 && exec "$@"')
+        self.append("fake_build/tests/raft/CTestTestfile.cmake",
+                    "\n" + (project / "build/CTestTestfile.cmake").read_text())
+        self.commit()
+
+    def last_line(self, *members, status=0):
+        """Without the tests and checks of the stage that are not in the suite."""
+        (self.place / "project/a_test.py").write_text(script_of(*members))
+        self.run_suite("tests", status=status)
+        passed, rest = self.output.splitlines()[-1].split(" ", 1)
+        log = (self.clone / "build/test.log").read_text()
+        others = re.findall(r"^passed:   (?!Raft\.A)", log, re.MULTILINE)
+        return f"{int(passed) - len(others)} {rest}"
+
+    def test_each_case_counts_and_a_stage_that_is_left_out_names_its_skips_again(self):
+        twice = "def test_two(self):\n for _ in 1, 2:\n  with self.subTest(): self.skipTest('no')"
+        members = PASSES, PASSES.replace("passes", "too"), SKIPS, twice
+        for passed in 2, 0:
+            self.assertEqual(self.last_line(*members), f"{passed} passed, 0 failed, 3 skipped")
+            self.assertIn("skipped:  Raft.A: A.test_skips: needs Go\n", self.output)
+        self.assertIn("left out: tests", self.output)
+
+    def test_a_suite_whose_cases_are_all_skipped_has_not_passed(self):
+        self.assertEqual(self.last_line(SKIPS, SKIPS.replace("skips", "too")),
+                         "0 passed, 0 failed, 2 skipped")
+
+    def test_a_failure_hides_no_skip(self):
+        self.assertEqual(self.last_line(PASSES, SKIPS, FAILS, status=1),
+                         "1 passed, 1 failed, 1 skipped")
+        self.assertRegex(self.output, r"FAILED:   Raft.A: A.test_fails\n(    .*\n)*    Assertion")
+
+    def test_a_suite_that_dies_fails_whatever_an_earlier_run_reported(self):
+        self.last_line(PASSES, SKIPS, FAILS, status=1)
+        self.assertEqual(self.last_line("raise ImportError", status=1), "0 passed, 1 failed")
+
+    def test_a_suite_that_fails_after_its_cases_have_passed_fails(self):
+        dies = "def test_dies(self): import atexit, os; atexit.register(os._exit, 3)"
+        self.assertEqual(self.last_line(dies, status=1), "1 passed, 1 failed")
+
+    def test_a_suite_that_exits_before_its_report_fails(self):
+        leaves = "def test_leaves(self): import os; os._exit(0)"
+        self.assertEqual(self.last_line(leaves, status=1), "0 passed, 1 failed")
+
+    @unittest.skipUnless(NODE, "needs Node.js")
+    def test_the_checks_of_the_static_site_count_their_cases(self):
+        (self.place / "a.mjs").write_text("""import { test } from "node:test";
+            test("opens", () => {});
+            test("grades", { skip: "needs JSPI" }, () => {});""")
+        self.answer("browser_site", f"{CASES} node {NODE} {self.place}/a.mjs")
+        self.answer("browser_exercises", "")
+        self.run_suite("--full", "wasm", status=1)
+        self.assertIn("FAILED:   the exercises in Chromium\n", self.output)  # it reports no case
+        self.answer("browser_exercises", f"{CASES} node {NODE} {self.place}/a.mjs")
+        for left_out in False, True:
+            self.run_suite("--full", "wasm")
+            self.assertEqual("left out: wasm" in self.output, left_out)
+            self.assertIn("skipped:  the static site in Chromium: grades: needs JSPI", self.output)
+            self.assertIn(" 0 failed, 2 skipped", self.output)
+
+
+class Frameworks(unittest.TestCase):
+    """What each framework reports, and the exit status that ctest sees."""
+
+    def setUp(self):
+        self.place = Path(self.enterContext(tempfile.TemporaryDirectory()))
+
+    def outcomes(self, command, name, text):
+        (self.place / name).write_text(text)
+        report = self.place / "cases.xml"
+        done = subprocess.run([*command, name], cwd=self.place, capture_output=True, check=False,
+                              env={**os.environ, "SEEDBED_CASE_REPORT": str(report)})
+        return done.returncode, {case.name: case.reason_for_skip or not case.has_failed
+                                 for case in read_cases(report)}
+
+    def of_unittest(self, *members, before=""):
+        return self.outcomes([sys.executable, "-B", PYTHON_CASES], "a_test.py",
+                             before + script_of(*members))
+
+    def test_a_skip_of_a_class_or_a_module_is_one_of_each_case(self):
+        skip = "raise unittest.SkipTest('no\\x1b\\ntracing')"
+        expected = 77, {"A.test_fails": "no tracing", "A.test_passes": "no tracing"}
+        self.assertEqual(
+            self.of_unittest(PASSES, FAILS, f"@classmethod\ndef setUpClass(cls): {skip}"), expected)
+        self.assertEqual(
+            self.of_unittest(PASSES, FAILS, before=f"def setUpModule(): {skip}\n"), expected)
+
+    def test_a_subtest_is_skipped_on_its_own_and_fails_its_case(self):
+        case = "def test_all(self):\n for n in 0, 1:\n  with self.subTest(n=n): n and self.{}('x')"
+        self.assertEqual(self.of_unittest(case.format("skipTest")),
+                         (0, {"A.test_all": True, "A.test_all (n=1)": "x"}))
+        self.assertEqual(self.of_unittest(case.format("fail")), (1, {"A.test_all": False}))
+
+    def test_a_script_without_cases_fails(self):
+        self.assertEqual(self.of_unittest("pass"), (1, {}))
+
+    def test_a_test_inside_a_case_does_not_write_the_report(self):
+        case = "def test_it(self): import os; assert 'SEEDBED_CASE_REPORT' not in os.environ"
+        self.assertEqual(self.of_unittest(case), (0, {"A.test_it": True}))
+
+    @unittest.skipUnless(NODE, "needs Node.js")
+    def test_node(self):
+        def run(*lines):
+            text = "\n".join(['import { test } from "node:test";', *lines])
+            return self.outcomes([CASES, "node", NODE], "a.mjs", text)
+
+        skips = 'test("b", (t) => t.skip("no"));'
+        self.assertEqual(run('test("a", () => {});', skips), (0, {"a": True, "b": "no"}))
+        self.assertEqual(run('test("a", () => a);', skips), (1, {"a": False, "b": "no"}))
+        self.assertEqual(run(skips), (77, {"b": "no"}))
+        self.assertEqual(run(), (1, {}))
+
+    @unittest.skipUnless(shutil.which("pytest"), "needs pytest")
+    def test_pytest(self):
+        def run(*lines):
+            text = "\n".join(["import pytest", *lines])
+            return self.outcomes([CASES, "pytest", "pytest", "--assert=plain"], "a_test.py", text)
+
+        skips = "def test_b(): pytest.skip('no')"
+        self.assertEqual(run("def test_a(): pass", skips), (0, {"test_a": True, "test_b": "no"}))
+        self.assertEqual(run(skips), (77, {"test_b": "no"}))
+        self.assertEqual(run(), (1, {}))
 
 
 class Record(Case):
@@ -311,8 +471,8 @@ class Parts(unittest.TestCase):
                           "    def test_long_hunt(self): print('long')\n"
                           "    def test_short_run(self): print('short')\n"
                           "unittest.main()\n")
-        done = subprocess.run([sys.executable, ROOT / "tools/dev/cmake/python_cases.py", script,
-                               *parts], capture_output=True, text=True, check=False)
+        done = subprocess.run([sys.executable, "-B", PYTHON_CASES, script, *parts],
+                              capture_output=True, text=True, check=False)
         return done.stderr if done.returncode else done.stdout
 
     def test_a_case_that_is_registered_apart_runs_only_there(self):

@@ -4,7 +4,7 @@ import { spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { after } from "node:test";
+import { after, test } from "node:test";
 import { pathToFileURL } from "node:url";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { chromium } from "playwright-core";
@@ -24,8 +24,8 @@ after(async () => {
   rmSync(folder, { recursive: true });
 });
 
-/** The options of a test that takes long or repeats another, so that only --full runs it. */
-export const ONLY_IN_FULL = { skip: !process.env.SEEDBED_FULL };
+/** Declares a test that only --full has. Other modes neither run it nor count it as skipped. */
+export const testInFull = process.env.SEEDBED_FULL ? test : () => {};
 
 export const read = (name) => readFileSync(join(folder, name), "utf8");
 export const write = (name, text) => writeFileSync(join(folder, name), text, { mode: 0o755 });

@@ -4,12 +4,12 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import {
-  ONLY_IN_FULL,
   context,
   folder,
   root,
   seedbed,
   selectedEvent,
+  testInFull,
   textOf,
   visitViews,
   withPage,
@@ -284,7 +284,8 @@ test("a tour keeps its step over a reload, and goes on with a puzzle", () =>
   }));
 
 for (const name of PUZZLES) {
-  test(`clicks solve the puzzle ${name}`, name === PUZZLES[0] ? {} : ONLY_IN_FULL, async () => {
+  const declare = name === PUZZLES[0] ? test : testInFull;
+  declare(`clicks solve the puzzle ${name}`, async () => {
     const solutions = JSON.parse(readFileSync(`${root}/tests/commands/play/solutions.json`));
     await withPlay(["--puzzle", name], async (page) => {
       assert.match(await textOf(page, ".puzzle .badge"), /^(PUZZLE|WARM-UP)$/);
@@ -302,23 +303,19 @@ for (const name of PUZZLES) {
   });
 }
 
-test(
-  "the Python solution of the Raft exercise replaces a crashed leader",
-  ONLY_IN_FULL,
-  async () => {
-    seedbed(0, "learn", "start", "raft", "--lang", "python");
-    write("raft/node.py", readFileSync(`${root}/tests/commands/learn/solutions/raft.py`));
-    await withPlay(["raft", "--stage", "replication"], async (page) => {
-      await goToTime(page, SECOND);
-      const leader = await leaderOf(page);
-      await perform(page, { kind: "crash", node: leader });
-      assert.equal(await statusOf(page, leader), "down");
-      await goToTime(page, 2.8 * SECOND);
-      assert.notEqual(await leaderOf(page), leader);
-      await expectSameHashOnReplay(page);
-    });
-  },
-);
+testInFull("the Python solution of the Raft exercise replaces a crashed leader", async () => {
+  seedbed(0, "learn", "start", "raft", "--lang", "python");
+  write("raft/node.py", readFileSync(`${root}/tests/commands/learn/solutions/raft.py`));
+  await withPlay(["raft", "--stage", "replication"], async (page) => {
+    await goToTime(page, SECOND);
+    const leader = await leaderOf(page);
+    await perform(page, { kind: "crash", node: leader });
+    assert.equal(await statusOf(page, leader), "down");
+    await goToTime(page, 2.8 * SECOND);
+    assert.notEqual(await leaderOf(page), leader);
+    await expectSameHashOnReplay(page);
+  });
+});
 
 test("markup in the messages of a played program stays text", async () => {
   writeWrongEcho(MARKUP);

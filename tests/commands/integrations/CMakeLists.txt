@@ -1,6 +1,6 @@
 # The files of integrations/, run as their users run them.
 function(integration_test name tests)
-  seedbed_script_test(Integrations.${name}
+  seedbed_script_test(Integrations.${name} HAS_CASES
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run $<TARGET_FILE:seedbed> ${tests} ${ARGN})
 endfunction()
 

@@ -4,5 +4,5 @@ set(here ${CMAKE_CURRENT_SOURCE_DIR})
 seedbed_script_test(Page.BundleNamesItsSourcesAndIsSmall COMMAND ${here}/sources)
 seedbed_script_test(Page.BundleIsThatOfAFreshBuild LABELS slow
   COMMAND ${here}/with_packages ${CMAKE_CURRENT_BINARY_DIR}/rebuild rebuild)
-seedbed_script_test(Page.WorksInTheBrowser LABELS slow
+seedbed_script_test(Page.WorksInTheBrowser HAS_CASES LABELS slow
   COMMAND ${here}/with_packages ${CMAKE_CURRENT_BINARY_DIR}/browser browser $<TARGET_FILE:seedbed>)

@@ -1,7 +1,7 @@
 # The Python library and the pytest plugin. The script exits with 77 if pip or a virtual environment
 # is not to be had.
 function(pytest_test name selection)
-  seedbed_script_test(Python.${name} ${ARGN} PROPERTIES RESOURCE_LOCK venv
+  seedbed_script_test(Python.${name} HAS_CASES ${ARGN} PROPERTIES RESOURCE_LOCK venv
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run $<TARGET_FILE:seedbed> ${CMAKE_CURRENT_BINARY_DIR}/venv
       -k ${selection})
 endfunction()

@@ -43,14 +43,19 @@ function(seedbed_test name)
     PROPERTIES TIMEOUT ${seedbed_seconds_until_hung} LABELS "${ARG_LABELS}")
 endfunction()
 
-# seedbed_script_test(NAME COMMAND words... [LABELS labels...] [PROPERTIES properties...]): a script
-# that exits with 77 if it cannot run here. Scripts take long, so ctest starts them first.
+# seedbed_script_test(NAME [HAS_CASES] COMMAND words... [LABELS labels...] [PROPERTIES pairs...]):
+# a script that exits with 77 if it cannot run here. Scripts take long, so ctest starts them first.
+# With HAS_CASES it must report its cases, as tools/dev/suite/cases.py describes.
 function(seedbed_script_test name)
-  cmake_parse_arguments(ARG "" "" "COMMAND;LABELS;PROPERTIES" ${ARGN})
+  cmake_parse_arguments(ARG "HAS_CASES" "" "COMMAND;LABELS;PROPERTIES" ${ARGN})
   cmake_path(GET CMAKE_CURRENT_SOURCE_DIR FILENAME folder)
   add_test(NAME ${name} COMMAND timed_test ${folder} ${name} ${ARG_COMMAND})
   set_tests_properties(${name} PROPERTIES TIMEOUT ${seedbed_seconds_until_hung}
     SKIP_RETURN_CODE 77 COST 2 LABELS "${ARG_LABELS}" ${ARG_PROPERTIES})
+  if(ARG_HAS_CASES)
+    set_property(TEST ${name} PROPERTY ENVIRONMENT_MODIFICATION
+      SEEDBED_CASE_REPORT=set:${PROJECT_BINARY_DIR}/cases/${name}.xml)
+  endif()
 endfunction()
 
 # seedbed_python_suites(PREFIX SCRIPT [QUICK suites...] [SLOW suites...] [FULL suites...]
@@ -68,7 +73,7 @@ function(seedbed_python_suites prefix script)
     elseif(suite IN_LIST ARG_FULL)
       set(label slow full)
     endif()
-    seedbed_script_test(${prefix}.${suite} LABELS ${label}
+    seedbed_script_test(${prefix}.${suite} HAS_CASES LABELS ${label}
       COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_FUNCTION_LIST_DIR}/python_cases.py
         ${CMAKE_CURRENT_SOURCE_DIR}/${script} ${suite} ${parts})
     set_property(TEST ${prefix}.${suite}

@@ -2,10 +2,13 @@
 
 import os
 import subprocess
+import tempfile
 from concurrent.futures import ThreadPoolExecutor, as_completed
 from dataclasses import dataclass
+from pathlib import Path
 
 from suite.builds import JOBS, folder_of
+from suite.cases import ALL_SKIPPED, REPORT_VARIABLE, Case, read_cases
 from suite.costs import Cost
 from suite.results import Outcome, Results
 from suite.systems import built_in_systems, scenario_names
@@ -21,6 +24,15 @@ class Check:
     test: str
     command: list[str]
     may_be_skipped: bool = False  # otherwise a check that cannot run fails
+    has_cases: bool = False  # which it reports as cases.py describes
+
+
+@dataclass(frozen=True)
+class Finished:
+    outcome: Outcome
+    output: str  # of a skipped check, the reason
+    seconds: float  # of processor time
+    cases: list[Case]
 
 
 def succeeds(*command: str) -> bool:
@@ -103,19 +115,23 @@ def checks_of_pages() -> list[Check]:
             Check("the changelog has the version", ["tools/dev/release", "--check"])]
 
 
-def run_check(check: Check) -> tuple[Outcome, str, float]:
-    """Returns the outcome, the output, and the seconds of processor time."""
+def run_check(check: Check) -> Finished:
     command = ["timeout", "--foreground", "--verbose", str(SECONDS_UNTIL_HUNG), *check.command]
-    with subprocess.Popen(command, cwd=ROOT, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
-                          stderr=subprocess.STDOUT, text=True, errors="replace") as process:
-        assert process.stdout is not None
-        output = process.stdout.read()
-        _, status, usage = os.wait4(process.pid, 0)
-        process.returncode = os.waitstatus_to_exitcode(status)
+    with tempfile.TemporaryDirectory() as scratch:
+        report = Path(scratch) / "cases.xml"
+        variables = {**os.environ, REPORT_VARIABLE: str(report)} if check.has_cases else None
+        with subprocess.Popen(command, cwd=ROOT, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
+                              stderr=subprocess.STDOUT, text=True, errors="replace",
+                              env=variables) as process:
+            assert process.stdout is not None
+            output = process.stdout.read()
+            _, status, usage = os.wait4(process.pid, 0)
+            code = process.returncode = os.waitstatus_to_exitcode(status)
+        cases = read_cases(report)
     seconds = usage.ru_utime + usage.ru_stime
-    if process.returncode == CANNOT_RUN and check.may_be_skipped:
-        return Outcome.SKIPPED, output.strip().rpartition("\n")[2], seconds
-    return Outcome.PASSED if process.returncode == 0 else Outcome.FAILED, output, seconds
+    if (code == CANNOT_RUN and check.may_be_skipped) or (code == ALL_SKIPPED and cases):
+        return Finished(Outcome.SKIPPED, output.strip().rpartition("\n")[2], seconds, cases)
+    return Finished(Outcome.PASSED if code == 0 else Outcome.FAILED, output, seconds, cases)
 
 
 def run_checks(what: str, checks: list[Check], results: Results) -> None:
@@ -125,10 +141,13 @@ def run_checks(what: str, checks: list[Check], results: Results) -> None:
             results.state = f"0 of {len(checks)}"
             running = {pool.submit(run_check, check): check for check in checks}
             for count, future in enumerate(as_completed(running), 1):
-                outcome, output, seconds = future.result()
-                results.costs.append(Cost(running[future].test, what, seconds))
-                results.log(output)
-                results.add(running[future].test, outcome, output)
+                check, done = running[future], future.result()
+                results.costs.append(Cost(check.test, what, done.seconds))
+                results.log(done.output)
+                if check.has_cases:
+                    results.add_cases(check.test, done.cases, done.outcome, done.output)
+                else:
+                    results.add(check.test, done.outcome, done.output)
                 results.state = f"{count} of {len(checks)}"
     finally:
         pool.shutdown(cancel_futures=True)

@@ -20,7 +20,7 @@ def run_stage(stage: Stage, record: Record, results: Results) -> None:
     if file and (earlier := read_pass(file)):
         results.say("left out", f"{stage.name}: {earlier.passed} tests passed before, "
                                 "and nothing has changed for them")
-        for test, reason in earlier.skipped.items():
+        for test, reason in earlier.skipped:
             results.add(test, Outcome.SKIPPED, reason)
         return
     results.say("stage", stage.name)
@@ -28,7 +28,7 @@ def run_stage(stage: Stage, record: Record, results: Results) -> None:
     has_run = stage.run(results)
     counts = results.counts - counts_before
     if file and has_run and not counts[Outcome.FAILED]:
-        new = Pass(counts[Outcome.PASSED], dict(results.skips[skips_before:]))
+        new = Pass(counts[Outcome.PASSED], results.skips[skips_before:])
         if obstacle := record.add(stage, file, new):
             results.say("record", f"the pass of {stage.name} is not recorded: {obstacle}")
 

@@ -10,6 +10,7 @@ from pathlib import Path
 from xml.etree import ElementTree
 
 from suite.builds import JOBS, folder_of
+from suite.cases import REPORT_VARIABLE, read_cases
 from suite.costs import read_costs
 from suite.results import Outcome, Results
 
@@ -22,6 +23,7 @@ LABELS_LEFT_OUT = {"quick": {"slow", "full"}, "ci": {"full"}, "full": set()}
 class Registered:
     name: str
     labels: list[str]
+    case_report: Path | None  # if the test has cases
 
 
 def registered_in(folder: Path) -> list[Registered]:
@@ -31,7 +33,10 @@ def registered_in(folder: Path) -> list[Registered]:
     tests = []
     for test in json.loads(listing)["tests"]:
         properties = {entry["name"]: entry["value"] for entry in test.get("properties", [])}
-        tests.append(Registered(test["name"], properties.get("LABELS", [])))
+        settings = dict(change.partition("=set:")[::2]
+                        for change in properties.get("ENVIRONMENT_MODIFICATION", []))
+        report = Path(settings[REPORT_VARIABLE]) if REPORT_VARIABLE in settings else None
+        tests.append(Registered(test["name"], properties.get("LABELS", []), report))
     return tests
 
 
@@ -43,10 +48,8 @@ def tests_in(preset: str, folders: Iterable[str], mode: str) -> list[str]:
 
 
 def reason_for_skip(output: str) -> str:
-    gtest = re.search(r": Skipped\n(.+)", output)
-    unittest = re.search(r"\bskipped ['\"](.+)['\"]$", output, re.MULTILINE)
-    if found := gtest or unittest:
-        return found[1]
+    if gtest := re.search(r": Skipped\n(.+)", output):
+        return gtest[1]
     return output.strip().rpartition("\n")[2]
 
 
@@ -59,11 +62,11 @@ def outcome_of(case: ElementTree.Element) -> Outcome:
     return Outcome.SKIPPED if chose_to_skip or case.get("status") == "disabled" else Outcome.FAILED
 
 
-def start_ctest(folder: Path, names: set[str], report: Path, times: Path) -> subprocess.Popen[str]:
-    # Before CMake 3.29, ctest takes a list of tests only as their numbers.
-    numbers = [str(n) for n, test in enumerate(registered_in(folder), 1) if test.name in names]
+def start_ctest(folder: Path, numbers: list[int], report: Path,
+                times: Path) -> subprocess.Popen[str]:
+    """Before CMake 3.29, ctest takes a list of tests only as their numbers."""
     selection = folder / "selected_tests.txt"
-    selection.write_text(",".join(["0", "0", "0", *numbers]) + "\n")
+    selection.write_text(",".join(map(str, [0, 0, 0, *numbers])) + "\n")
     return subprocess.Popen(
         ["ctest", "-j", str(JOBS), "-I", selection, "--no-tests=error", "--output-on-failure",
          "--output-junit", report, "--test-output-size-failed", BYTES_OF_OUTPUT,
@@ -83,22 +86,29 @@ def follow(ctest: subprocess.Popen[str], results: Results) -> None:
 
 
 def run_tests(preset: str, tests: list[str], results: Results) -> None:
-    """Adds an outcome and a cost for each test. One about which ctest says nothing has failed."""
+    """Adds the outcomes and the cost of each test. One that ctest does not mention has failed."""
     if not results.expect(f"build/{preset} has tests for this stage", bool(tests)):
         return
     report, times = folder_of(preset) / "junit.xml", folder_of(preset) / "processor_time.txt"
-    report.unlink(missing_ok=True)
-    times.unlink(missing_ok=True)
+    registered = registered_in(folder_of(preset))
+    case_reports = {test.name: test.case_report for test in registered if test.case_report}
+    for stale in report, times, *case_reports.values():
+        stale.unlink(missing_ok=True)
     unreported = set(tests)
+    numbers = [number for number, test in enumerate(registered, 1) if test.name in unreported]
     with results.step(f"{len(tests)} tests of {preset}"):
-        with start_ctest(folder_of(preset), unreported, report, times) as ctest:
+        with start_ctest(folder_of(preset), numbers, report, times) as ctest:
             follow(ctest, results)
         for case in ElementTree.parse(report).iter("testcase") if report.exists() else []:
             name, output = case.get("name", ""), case.findtext("system-out", "")
             outcome = outcome_of(case)
             unreported.discard(name)  # ctest adds the tests that prepare a fixture for ours
-            results.add(name, outcome,
-                        reason_for_skip(output) if outcome is Outcome.SKIPPED else output)
+            if outcome is Outcome.SKIPPED:
+                output = reason_for_skip(output)
+            if name in case_reports:
+                results.add_cases(name, read_cases(case_reports[name]), outcome, output)
+            else:
+                results.add(name, outcome, output)
         for name in sorted(unreported):
             results.add(name, Outcome.FAILED, "ctest did not run it")
     results.costs += read_costs(times, preset)

@@ -45,7 +45,8 @@ def compare_with_newest_toolchain(results: Results) -> bool:
     if results.expect(name, status == 0):
         smoke = Check(f"the smoke tests in {NEWEST}",
                       ["env", f"SEEDBED={builds.folder_of(NEWEST)}/bin/seedbed",
-                       "python3", "-B", "tests/smoke/smoke_test.py"])
+                       "python3", "-B", "tools/dev/cmake/python_cases.py",
+                       "tests/smoke/smoke_test.py"], has_cases=True)
         run_checks(f"the commands and hashes of {NEWEST}", [smoke, *hashes_in(NEWEST)], results)
     return True
 
@@ -64,14 +65,15 @@ def test_static_site(results: Results) -> bool:
         seedbed = f"{builds.folder_of('release')}/bin/seedbed"
         run_checks("the static site", [
             Check("hashes and fibers in WebAssembly",
-                  ["env", f"SEEDBED={seedbed}", "build/wasm/toolchain/bin/node",
-                   "tests/wasm/simulator_test.mjs"]),
+                  ["env", f"SEEDBED={seedbed}", "tools/dev/suite/cases.py", "node",
+                   "build/wasm/toolchain/bin/node", "tests/wasm/simulator_test.mjs"],
+                  has_cases=True),
             Check("the static site in Chromium",
                   ["env", f"SEEDBED_SITE={ROOT}/build/play", "tests/commands/page/with_packages",
-                   f"{ROOT}/build/wasm/browser", "site", seedbed]),
+                   f"{ROOT}/build/wasm/browser", "site", seedbed], has_cases=True),
             Check("the exercises in Chromium",
                   ["env", f"SEEDBED_SITE={ROOT}/build/play", "tests/commands/page/with_packages",
-                   f"{ROOT}/build/wasm/browser", "exercises", seedbed]),
+                   f"{ROOT}/build/wasm/browser", "exercises", seedbed], has_cases=True),
         ], results)
     return True
 

@@ -20,7 +20,7 @@ PASSES_KEPT = 20  # of each stage in each mode
 @dataclass(frozen=True)
 class Pass:
     passed: int
-    skipped: dict[str, str]  # the reasons, by the names of the tests
+    skipped: list[tuple[str, str]]  # each test or case with its reason; names may repeat
 
 
 class Record:

@@ -10,6 +10,7 @@ from contextlib import contextmanager
 from enum import Enum
 
 from suite import costs
+from suite.cases import Case
 from suite.tree import ROOT
 
 LOG = "build/test.log"
@@ -35,6 +36,7 @@ class Results:
         (ROOT / LOG).parent.mkdir(exist_ok=True)
         self._log = (ROOT / LOG).open("w", buffering=1, errors="replace")
         self._erase_line = "\r\x1b[K" if sys.stdout.isatty() else ""
+        self._outputs_shown = 0
         self.state = ""  # how far the present step is
         self.counts: Counter[Outcome] = Counter()
         self.skips: list[tuple[str, str]] = []  # each test with its reason
@@ -58,9 +60,26 @@ class Results:
             self.say(outcome.value, f"{test}: {output}")
         else:
             self.say(outcome.value, test)
-            if self.counts[outcome] <= FAILURES_WITH_OUTPUT:
+            if output and self._outputs_shown < FAILURES_WITH_OUTPUT:
+                self._outputs_shown += 1
                 for line in output.splitlines()[-LINES_OF_A_FAILURE:]:
                     print(f"    {line[:COLUMNS]}", flush=True)
+
+    def add_cases(self, test: str, cases: list[Case], outcome: Outcome, output: str) -> None:
+        """Counts the cases of a test in its place. The other arguments are those of add()."""
+        for case in cases:
+            if case.reason_for_skip is not None:
+                self.add(f"{test}: {case.name}", Outcome.SKIPPED, case.reason_for_skip)
+            elif not case.has_failed:
+                self.add(f"{test}: {case.name}", Outcome.PASSED)
+        if failed := [f"{test}: {case.name}" for case in cases if case.has_failed]:
+            for name in failed[:-1]:
+                self.add(name, Outcome.FAILED)
+            self.add(failed[-1], Outcome.FAILED, output)
+        elif not cases and outcome is Outcome.PASSED:
+            self.add(test, Outcome.FAILED, f"{output.rstrip()}\nthe test has reported no case")
+        elif not cases or outcome is Outcome.FAILED:
+            self.add(test, outcome, output)
 
     def expect(self, test: str, holds: bool, output: str = "") -> bool:
         self.add(test, Outcome.PASSED if holds else Outcome.FAILED, output)
