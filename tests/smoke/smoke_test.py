@@ -18,7 +18,7 @@ sys.path.append(str(ROOT / "tests/programs/images"))
 from builder import archive, host_programs, saved  # noqa: E402
 
 SEEDBED = os.path.abspath(os.environ["SEEDBED"])
-PASS, FOUND, REFUSED, SKIPPED = 0, 1, 4, 77
+PASS, FOUND, REFUSED = 0, 1, 4
 PYTHON = "/usr/bin/python3 -S"
 SHORT = ("--seed", "1", "--set", "faults.end_ms=2000", "--set", "workload.operations=20")
 COMPOSE = """
@@ -169,7 +169,4 @@ class Commands(Case):
 
 
 if __name__ == "__main__":
-    result = unittest.main(exit=False).result
-    if not result.wasSuccessful():
-        sys.exit(1)
-    sys.exit(SKIPPED if len(result.skipped) == result.testsRun else 0)
+    unittest.main()

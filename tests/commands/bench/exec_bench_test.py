@@ -12,7 +12,7 @@ import unittest
 
 SEEDBED = os.path.abspath(os.environ["SEEDBED"])
 BENCH = pathlib.Path(__file__).resolve().parents[3] / "tools/dev/exec_bench"
-NOT_TESTED, SKIPPED = 125, 77
+NOT_TESTED = 125
 # A test binary of Go, as far as the benchmark can tell. Its tests pass only when they are isolated.
 BINARY = """#!/bin/sh
 [ "$1" = -test.list ] && exec printf 'TestOne\\nTestTwo\\nok\\n'
@@ -107,5 +107,4 @@ class AddressSpace(Case):
 
 
 if __name__ == "__main__":
-    outcome = unittest.main(exit=False).result
-    sys.exit(1 if not outcome.wasSuccessful() else SKIPPED if outcome.skipped else 0)
+    unittest.main()

@@ -8,14 +8,13 @@ import os
 import random
 import shlex
 import subprocess
-import sys
 import tempfile
 import unittest
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[3]
 SEEDBED = os.path.abspath(os.environ["SEEDBED"])
-PASS, RISEN, INCONCLUSIVE, REFUSED, SKIPPED = 0, 1, 2, 4, 77
+PASS, RISEN, INCONCLUSIVE, REFUSED = 0, 1, 2, 4
 
 
 class Case(unittest.TestCase):
@@ -138,7 +137,4 @@ class BuiltInSystems(Case):
 
 
 if __name__ == "__main__":
-    outcome = unittest.main(exit=False).result
-    if not outcome.wasSuccessful():
-        sys.exit(1)
-    sys.exit(SKIPPED if len(outcome.skipped) == outcome.testsRun else 0)
+    unittest.main()

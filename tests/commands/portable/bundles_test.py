@@ -5,6 +5,7 @@ import io
 import random
 import subprocess
 import tarfile
+import unittest
 
 from machines import (
     CLOSED,
@@ -15,7 +16,6 @@ from machines import (
     PROGRAMS,
     REFUSED,
     Case,
-    main,
 )
 
 
@@ -162,4 +162,4 @@ class BadBundles(Case):
 
 
 if __name__ == "__main__":
-    main()
+    unittest.main()

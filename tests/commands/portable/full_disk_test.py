@@ -1,6 +1,8 @@
 """A full disk is named as the cause, and nothing is called written that was not."""
 
-from machines import EXEC, INCONCLUSIVE, PASS, ROOT, Case, in_namespace, main
+import unittest
+
+from machines import EXEC, INCONCLUSIVE, PASS, ROOT, Case, in_namespace
 
 UNWRITTEN = 3
 CALM = ROOT / "scenarios/raft/calm.textproto"
@@ -67,4 +69,4 @@ class FullDisk(Case):
 
 
 if __name__ == "__main__":
-    main()
+    unittest.main()

@@ -6,9 +6,10 @@ import os
 import re
 import subprocess
 import tarfile
+import unittest
 from pathlib import Path
 
-from machines import EXEC, FOUND, PASS, REFUSED, ROOT, Case, in_namespace, main
+from machines import EXEC, FOUND, PASS, REFUSED, ROOT, Case, in_namespace
 from secrets_test import contents_of
 
 PLANTED = re.compile(rb"planted\d{3}")
@@ -398,4 +399,4 @@ class Sources(GateCase):
 
 
 if __name__ == "__main__":
-    main()
+    unittest.main()

@@ -2,8 +2,9 @@
 
 import shutil
 import subprocess
+import unittest
 
-from machines import EXEC, FOUND, GO_CACHE, HUNT, PASS, RELEASED, ROOT, SEEDBED, Case, main
+from machines import EXEC, FOUND, GO_CACHE, HUNT, PASS, RELEASED, ROOT, SEEDBED, Case
 
 
 class Kinds(Case):
@@ -98,4 +99,4 @@ class Kinds(Case):
 
 
 if __name__ == "__main__":
-    main()
+    unittest.main()

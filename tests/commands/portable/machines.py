@@ -6,7 +6,6 @@ import re
 import shlex
 import shutil
 import subprocess
-import sys
 import tempfile
 import textwrap
 import unittest
@@ -16,7 +15,7 @@ SEEDBED = Path(os.environ["SEEDBED"]).resolve()
 ROOT = Path(__file__).resolve().parents[3]
 PROGRAMS = Path(__file__).resolve().parent / "programs"
 RELEASED = ROOT / "tests/released"
-PASS, FOUND, INCONCLUSIVE, REFUSED, NONDETERMINISM, SKIPPED = 0, 1, 2, 4, 6, 77
+PASS, FOUND, INCONCLUSIVE, REFUSED, NONDETERMINISM = 0, 1, 2, 4, 6
 HUNT = ["hunt", "--workers", "1", "--store", "none", "--fail-fast"]
 EXEC = ["exec", "--workers", "1", "--quiet"]
 CLOSED = "--set=options.supervision.closed_environment=true"
@@ -169,10 +168,3 @@ class Case(unittest.TestCase):
         self.server.copy(PROGRAMS / "visits.py", PROGRAMS / "visits_test.py")
         self.server.seedbed(FOUND, *EXEC, "--seeds", "100", "--no-shrink", "--record", "race.repro",
                             *options, "--", "python3", "-S", "visits_test.py")
-
-
-def main():
-    result = unittest.main(exit=False).result
-    if not result.wasSuccessful():
-        sys.exit(1)
-    sys.exit(SKIPPED if len(result.skipped) == result.testsRun else 0)

@@ -8,6 +8,7 @@ import re
 import signal
 import subprocess
 import time
+import unittest
 
 from machines import (
     CLOSED,
@@ -21,7 +22,6 @@ from machines import (
     RELEASED,
     SEEDBED,
     Case,
-    main,
 )
 
 
@@ -378,4 +378,4 @@ class Leftovers(Case):
 
 
 if __name__ == "__main__":
-    main()
+    unittest.main()

@@ -4,9 +4,10 @@ import base64
 import gzip
 import re
 import sqlite3
+import unittest
 import urllib.parse
 
-from machines import EXEC, FOUND, HUNT, PASS, REFUSED, ROOT, SEEDBED, Case, main
+from machines import EXEC, FOUND, HUNT, PASS, REFUSED, ROOT, SEEDBED, Case
 
 PLANTED = {
     "DB_PASSWORD": "Tr0ub4dor&3/horse",
@@ -237,4 +238,4 @@ class PublishedFiles(SecretCase):
 
 
 if __name__ == "__main__":
-    main()
+    unittest.main()

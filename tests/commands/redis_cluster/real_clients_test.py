@@ -9,16 +9,10 @@ import logging
 import random
 import shutil
 import subprocess
-import sys
 import threading
 import time
 import unittest
 
-try:
-    import redis
-except ImportError:
-    print("package python3-redis is not installed")
-    sys.exit(77)
 from servers import (
     DEADLINE_SECONDS,
     HOST,
@@ -30,6 +24,18 @@ from servers import (
     eventually,
     is_up,
 )
+
+try:
+    import redis
+except ImportError:
+    redis = None
+
+
+def setUpModule():
+    if redis is None:
+        raise unittest.SkipTest("package python3-redis is not installed")
+    if not shutil.which("redis-cli"):
+        raise unittest.SkipTest("package redis-tools is not installed")
 
 
 def cli(*words):
@@ -459,8 +465,5 @@ class SameRepliesAsRedis(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    if not shutil.which("redis-cli"):
-        print("package redis-tools is not installed")
-        sys.exit(77)
     logging.disable()  # redis-py logs each redirect and each refused connection.
     unittest.main()

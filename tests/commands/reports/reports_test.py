@@ -8,7 +8,6 @@ import os
 import re
 import shlex
 import subprocess
-import sys
 import tempfile
 import unittest
 from pathlib import Path
@@ -16,7 +15,7 @@ from xml.etree import ElementTree
 
 ROOT = Path(__file__).resolve().parents[3]
 SEEDBED = os.path.abspath(os.environ["SEEDBED"])
-PASS, FOUND, REFUSED, SKIPPED = 0, 1, 4, 77
+PASS, FOUND, REFUSED = 0, 1, 4
 LINES, COLUMNS = 40, 100
 
 
@@ -268,7 +267,4 @@ class Slips(Case):
 
 
 if __name__ == "__main__":
-    outcome = unittest.main(exit=False).result
-    if not outcome.wasSuccessful():
-        sys.exit(1)
-    sys.exit(SKIPPED if len(outcome.skipped) == outcome.testsRun else 0)
+    unittest.main()

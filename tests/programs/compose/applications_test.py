@@ -11,10 +11,9 @@ import pathlib
 import re
 import shutil
 import subprocess
-import sys
 import unittest
 
-from compose_test import FOUND, INCONCLUSIVE, NO_FAULTS, PASS, REFUSED, SEEDBED, SKIPPED, Case
+from compose_test import FOUND, INCONCLUSIVE, NO_FAULTS, PASS, REFUSED, SEEDBED, Case
 
 PROGRAMS = pathlib.Path(__file__).resolve().parent / "programs"
 PYTHON = "/usr/bin/python3 -S"
@@ -539,7 +538,4 @@ class StandIns(Application):
 
 
 if __name__ == "__main__":
-    outcome = unittest.main(exit=False).result
-    if not outcome.wasSuccessful():
-        sys.exit(1)
-    sys.exit(SKIPPED if len(outcome.skipped) == outcome.testsRun else 0)
+    unittest.main()

@@ -9,14 +9,13 @@ import os
 import pathlib
 import shutil
 import subprocess
-import sys
 import tempfile
 import textwrap
 import unittest
 
 SEEDBED = os.path.abspath(os.environ["SEEDBED"])
 SHOP = pathlib.Path(__file__).resolve().parents[1] / "known_bugs/shop"
-PASS, FOUND, INCONCLUSIVE, REFUSED, SKIPPED = 0, 1, 2, 4, 77
+PASS, FOUND, INCONCLUSIVE, REFUSED = 0, 1, 2, 4
 NO_FAULTS = "x-seedbed: {faults: {end_ms: 600, dose: []}}\n"
 ONE_KILL = "x-seedbed: {faults: {end_ms: 3000, dose: {fault: kill, odds_percent: 100}}}\n"
 
@@ -571,12 +570,5 @@ class Images(Case):
         self.assert_in_order("n2  dir", "n2  /data", "n2  12345678")
 
 
-def main():
-    result = unittest.main(exit=False).result
-    if not result.wasSuccessful() or not result.testsRun:
-        sys.exit(1)
-    sys.exit(SKIPPED if len(result.skipped) == result.testsRun else 0)
-
-
 if __name__ == "__main__":
-    main()
+    unittest.main()

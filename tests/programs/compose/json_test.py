@@ -5,10 +5,9 @@
 
 import json
 import re
-import sys
 import unittest
 
-from compose_test import PASS, REFUSED, SKIPPED, Case
+from compose_test import PASS, REFUSED, Case
 
 NODES = {"role": [{"name": "s", "command": "true"}, {"name": "c", "command": "true", "client": 1}]}
 NODES_TEXT = 'role { name: "s" command: "true" } role { name: "c" command: "true" client: true }\n'
@@ -142,7 +141,4 @@ class Defaults(JsonCase):
 
 
 if __name__ == "__main__":
-    result = unittest.main(exit=False).result
-    if not result.wasSuccessful():
-        sys.exit(1)
-    sys.exit(SKIPPED if len(result.skipped) == result.testsRun else 0)
+    unittest.main()

@@ -12,7 +12,6 @@ import pathlib
 import re
 import shutil
 import subprocess
-import sys
 import tempfile
 import unittest
 import unittest.mock
@@ -20,7 +19,6 @@ import unittest.mock
 SEEDBED = os.path.abspath(os.environ["SEEDBED"])
 REPOSITORY = pathlib.Path(__file__).resolve().parents[3]
 EXAMPLE = str(REPOSITORY / "scenarios/servers/test_template.textproto")
-SKIPPED = 77
 GAP = 7
 FAULTS_END_NS = 3_000_000_000
 SERVER = 'role { name: "db" command: "sleep 1000" }\n'
@@ -408,5 +406,4 @@ class Example(Case):
 
 
 if __name__ == "__main__":
-    outcome = unittest.main(exit=False, verbosity=2).result
-    sys.exit(1 if not outcome.wasSuccessful() else SKIPPED if outcome.skipped else 0)
+    unittest.main()

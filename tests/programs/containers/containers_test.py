@@ -15,7 +15,7 @@ sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1] / "compose"))
 sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1] / "images"))
 
 from builder import archive, entry, folder, host_programs, saved, tar
-from compose_test import FOUND, INCONCLUSIVE, NO_FAULTS, PASS, SEEDBED, SKIPPED, Case
+from compose_test import FOUND, INCONCLUSIVE, NO_FAULTS, PASS, SEEDBED, Case
 
 HERE = pathlib.Path(__file__).resolve().parent
 PYTHON = "/usr/bin/python3 -S"
@@ -405,7 +405,4 @@ class SharedVolumes(Case):
 
 
 if __name__ == "__main__":
-    outcome = unittest.main(exit=False).result
-    if not outcome.wasSuccessful():
-        sys.exit(1)
-    sys.exit(SKIPPED if len(outcome.skipped) == outcome.testsRun else 0)
+    unittest.main()

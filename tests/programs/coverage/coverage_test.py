@@ -9,13 +9,12 @@ import pathlib
 import re
 import shutil
 import subprocess
-import sys
 import tempfile
 import unittest
 
 SEEDBED = os.path.abspath(os.environ["SEEDBED"])
 PROGRAMS = pathlib.Path(__file__).resolve().parent / "programs"
-REFUSED, SKIPPED = 4, 77
+REFUSED = 4
 GO_PROGRAM = """package main
 
 //go:noinline
@@ -292,7 +291,4 @@ class CallStacks(Case):
 
 
 if __name__ == "__main__":
-    result = unittest.main(exit=False).result
-    if not result.wasSuccessful():
-        sys.exit(1)
-    sys.exit(SKIPPED if len(result.skipped) == result.testsRun else 0)
+    unittest.main()

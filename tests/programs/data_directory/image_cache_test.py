@@ -5,14 +5,13 @@
 """
 
 import os
-import sys
 import tempfile
 import time
 import unittest
 from pathlib import Path
 from unittest import mock
 
-from data_directory_test import SKIPPED, Case
+from data_directory_test import Case
 
 MAKE = """cd /data; mkdir d; head -c 8 /dev/urandom >d/random; ln d/random hard; ln -s d soft
 truncate -s 1M sparse; echo end >>sparse; chmod 640 sparse; cd "$OLDPWD"
@@ -89,5 +88,4 @@ class ImageCache(Case):
 
 
 if __name__ == "__main__":
-    outcome = unittest.main(exit=False, verbosity=2).result
-    sys.exit(1 if not outcome.wasSuccessful() else SKIPPED if outcome.skipped else 0)
+    unittest.main()

@@ -8,10 +8,9 @@ With SEEDBED_FULL=1, GroupCommit tries 500 seeds, and RealImages runs if it may 
 import os
 import shutil
 import subprocess
-import sys
 import unittest
 
-from data_directory_test import LOSE_ALL, PROGRAMS, SKIPPED, Case, one_fault
+from data_directory_test import LOSE_ALL, PROGRAMS, Case, one_fault
 
 FULL = os.environ.get("SEEDBED_FULL") == "1"
 POWER = f"/usr/bin/python3 -S {PROGRAMS / 'power.py'}"
@@ -339,5 +338,4 @@ class RealImages(Power):
 
 
 if __name__ == "__main__":
-    outcome = unittest.main(exit=False, verbosity=2).result
-    sys.exit(1 if not outcome.wasSuccessful() else SKIPPED if outcome.skipped else 0)
+    unittest.main()

@@ -9,7 +9,6 @@ import pathlib
 import re
 import shutil
 import subprocess
-import sys
 import tempfile
 import textwrap
 import unittest
@@ -19,7 +18,6 @@ HERE = pathlib.Path(__file__).resolve().parent
 PYTHON = "/usr/bin/python3 -S"
 SEEDS = 300 if os.environ.get("SEEDBED_FULL") else 20
 NOBODY = {"user": 65534, "group": 65534, "extra_groups": []} if os.geteuid() == 0 else {}
-SKIPPED = 77
 
 
 def lines_by_case(output):
@@ -244,5 +242,4 @@ class Nodes(Case):
 
 
 if __name__ == "__main__":
-    outcome = unittest.main(exit=False).result
-    sys.exit(1 if not outcome.wasSuccessful() else SKIPPED if outcome.skipped else 0)
+    unittest.main()

@@ -12,7 +12,7 @@ from xml.etree import ElementTree
 
 sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1] / "compose"))
 
-from compose_test import FOUND, INCONCLUSIVE, PASS, REFUSED, SKIPPED, Case
+from compose_test import FOUND, INCONCLUSIVE, PASS, REFUSED, Case
 
 INTERNAL_ERROR, INCOMPLETE = 3, 7
 PYTHON = "/usr/bin/python3 -S"
@@ -187,12 +187,5 @@ class Reproducers(Kiosk):
         self.assertEqual([replay["what"] for replay in fixed["replays"]], ["stays fixed"] * 2)
 
 
-def main():
-    result = unittest.main(exit=False).result
-    if not result.wasSuccessful() or not result.testsRun:
-        sys.exit(1)
-    sys.exit(SKIPPED if len(result.skipped) == result.testsRun else 0)
-
-
 if __name__ == "__main__":
-    main()
+    unittest.main()

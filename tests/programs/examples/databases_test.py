@@ -10,7 +10,7 @@ import re
 import shutil
 import unittest
 
-from commands_test import PASS, Case, main
+from commands_test import PASS, Case
 
 CONSOLE = "/usr/bin/python3 -S console.py"
 
@@ -204,4 +204,4 @@ class Sqlite(Case):
 
 
 if __name__ == "__main__":
-    main()
+    unittest.main()

@@ -12,7 +12,7 @@ import unittest
 
 sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1] / "compose"))
 
-from compose_test import FOUND, PASS, SKIPPED, Case
+from compose_test import FOUND, PASS, Case
 
 PROGRAMS = pathlib.Path(__file__).resolve().parents[1] / "servers/programs/stock"
 PYTHON = "/usr/bin/python3 -S stock.py"
@@ -62,12 +62,5 @@ class Go(Stock):
         self.hunt(PASS, "./stock locked")
 
 
-def main():
-    result = unittest.main(exit=False).result
-    if not result.wasSuccessful() or not result.testsRun:
-        sys.exit(1)
-    sys.exit(SKIPPED if len(result.skipped) == result.testsRun else 0)
-
-
 if __name__ == "__main__":
-    main()
+    unittest.main()

@@ -6,8 +6,9 @@
 import json
 import pathlib
 import shutil
+import unittest
 
-from commands_test import FOUND, PASS, PYTHON, Case, main
+from commands_test import FOUND, PASS, PYTHON, Case
 
 HERE = pathlib.Path(__file__).parent
 # The id is that of another installation, as in a README.
@@ -113,4 +114,4 @@ class Shop(Search):
 
 
 if __name__ == "__main__":
-    main()
+    unittest.main()

@@ -4,7 +4,6 @@ import glob
 import os
 import pathlib
 import shutil
-import sys
 import unittest
 import zipfile
 
@@ -135,5 +134,4 @@ class NodeJsLimits(Case):
 
 
 if __name__ == "__main__":
-    result = unittest.main(exit=False).result
-    sys.exit(1 if not result.wasSuccessful() else 77 if result.skipped else 0)
+    unittest.main()

@@ -6,7 +6,6 @@ SEEDBED names the program, and the arguments name the suites.
 import json
 import os
 import shutil
-import sys
 import unittest
 
 from exec_test import HERE, SEEDBED, Case
@@ -102,5 +101,4 @@ func main() { later() }""")
 
 
 if __name__ == "__main__":
-    result = unittest.main(exit=False).result
-    sys.exit(1 if not result.wasSuccessful() else 77 if result.skipped else 0)
+    unittest.main()

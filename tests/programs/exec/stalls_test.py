@@ -2,7 +2,6 @@
 
 import json
 import shutil
-import sys
 import unittest
 
 from exec_test import HERE, SEEDBED, Case
@@ -231,5 +230,4 @@ func TestPush(t *testing.T) {
 
 
 if __name__ == "__main__":
-    result = unittest.main(exit=False).result
-    sys.exit(1 if not result.wasSuccessful() else 77 if result.skipped else 0)
+    unittest.main()

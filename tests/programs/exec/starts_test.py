@@ -3,7 +3,6 @@
 import json
 import resource
 import shutil
-import sys
 import unittest
 
 from exec_test import HERE, SEEDBED, Case
@@ -113,5 +112,4 @@ class Snapshots(Starts):
 
 
 if __name__ == "__main__":
-    result = unittest.main(exit=False).result
-    sys.exit(1 if not result.wasSuccessful() else 77 if result.skipped else 0)
+    unittest.main()

@@ -5,7 +5,6 @@ import os
 import shutil
 import signal
 import subprocess
-import sys
 import time
 import unittest
 from xml.etree import ElementTree
@@ -311,5 +310,4 @@ class GoogleTestSuite(SuiteCase):
 
 
 if __name__ == "__main__":
-    result = unittest.main(exit=False).result
-    sys.exit(1 if not result.wasSuccessful() else 77 if result.skipped else 0)
+    unittest.main()

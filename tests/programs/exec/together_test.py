@@ -4,7 +4,6 @@ import json
 import os
 import shutil
 import subprocess
-import sys
 import unittest
 
 from exec_test import SEEDBED
@@ -384,5 +383,4 @@ class JavaTogether(TogetherCase):
 
 
 if __name__ == "__main__":
-    result = unittest.main(exit=False).result
-    sys.exit(1 if not result.wasSuccessful() else 77 if result.skipped else 0)
+    unittest.main()

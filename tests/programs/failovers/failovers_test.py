@@ -11,7 +11,7 @@ import unittest
 
 sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1] / "compose"))
 
-from compose_test import FOUND, PASS, REFUSED, SKIPPED, Case
+from compose_test import FOUND, PASS, REFUSED, Case
 
 INCOMPLETE = 7
 PYTHON = "/usr/bin/python3 -S cluster.py"
@@ -165,12 +165,5 @@ class Copies(Case):
         self.assertFalse((self.folder / "copy").exists())
 
 
-def main():
-    result = unittest.main(exit=False).result
-    if not result.wasSuccessful() or not result.testsRun:
-        sys.exit(1)
-    sys.exit(SKIPPED if len(result.skipped) == result.testsRun else 0)
-
-
 if __name__ == "__main__":
-    main()
+    unittest.main()

@@ -13,7 +13,7 @@ import unittest
 
 sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1] / "compose"))
 
-from compose_test import FOUND, INCONCLUSIVE, PASS, REFUSED, Case, main
+from compose_test import FOUND, INCONCLUSIVE, PASS, REFUSED, Case
 
 SOURCES = pathlib.Path(__file__).resolve().parent
 PAUSE = 'dose { fault: "pause" odds_percent: 100 duration_ms { min: 400 max: 600 } }'
@@ -212,4 +212,4 @@ class Languages(Ledger):
 
 
 if __name__ == "__main__":
-    main()
+    unittest.main()

@@ -8,10 +8,9 @@ keys/ has a server with many keys, and a client that can make the mistakes of us
 import contextlib
 import shutil
 import sqlite3
-import sys
 import unittest
 
-from gaps_test import FOUND, HERE, INCOMPLETE, PASS, PYTHON, SKIPPED, Case
+from gaps_test import FOUND, HERE, INCOMPLETE, PASS, PYTHON, Case
 
 HISTORY = 'history { model: "register" }'
 CRASHES = 'dose { fault: "crash" odds_percent: 100 duration_ms { min: 100 max: 300 } }'
@@ -279,5 +278,4 @@ class Stores(KeysCase):
 
 
 if __name__ == "__main__":
-    outcome = unittest.main(exit=False, verbosity=2).result
-    sys.exit(1 if not outcome.wasSuccessful() else SKIPPED if outcome.skipped else 0)
+    unittest.main()

@@ -7,10 +7,9 @@ The scenarios use the register of project/, and shell scripts beside it.
 
 import glob
 import shutil
-import sys
 import unittest
 
-from gaps_test import FOUND, INCOMPLETE, INCONCLUSIVE, PASS, PYTHON, SKIPPED, Case
+from gaps_test import FOUND, INCOMPLETE, INCONCLUSIVE, PASS, PYTHON, Case
 
 SERVER = f"{PYTHON} server.py /data/log sync"
 KV = f'role {{ name: "kv" command: "{SERVER}" }}'
@@ -271,7 +270,4 @@ class MariaDB(Tables, Evidence):
 
 
 if __name__ == "__main__":
-    result = unittest.main(exit=False).result
-    if not result.wasSuccessful():
-        sys.exit(1)
-    sys.exit(SKIPPED if len(result.skipped) == result.testsRun else 0)
+    unittest.main()

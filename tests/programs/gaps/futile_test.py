@@ -7,10 +7,9 @@ import json
 import pathlib
 import shutil
 import subprocess
-import sys
 import unittest
 
-from gaps_test import FOUND, INCOMPLETE, JUDGE, PASS, PYTHON, REFUSED, SKIPPED, Case
+from gaps_test import FOUND, INCOMPLETE, JUDGE, PASS, PYTHON, REFUSED, Case
 
 NODES = pathlib.Path(__file__).resolve().parents[3] / "nodes"
 FEW = ("--workers=1", "--twice=0")
@@ -321,5 +320,4 @@ class JavaClients(Clients):
 
 
 if __name__ == "__main__":
-    outcome = unittest.main(exit=False, verbosity=2).result
-    sys.exit(1 if not outcome.wasSuccessful() else SKIPPED if outcome.skipped else 0)
+    unittest.main()

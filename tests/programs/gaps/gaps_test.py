@@ -10,14 +10,13 @@ import os
 import pathlib
 import shutil
 import subprocess
-import sys
 import tempfile
 import textwrap
 import unittest
 
 SEEDBED = os.path.abspath(os.environ["SEEDBED"])
 HERE = pathlib.Path(__file__).parent
-PASS, FOUND, INCONCLUSIVE, REFUSED, INCOMPLETE, SKIPPED = 0, 1, 2, 4, 7, 77
+PASS, FOUND, INCONCLUSIVE, REFUSED, INCOMPLETE = 0, 1, 2, 4, 7
 EXPLORERS = ("uniform", "dense", "pct", "pos", "branch", "crash-points", "mutate", "auto")
 PYTHON = "/usr/bin/python3 -S"
 SYNCED = f"role[kv].command={PYTHON} server.py /data/log sync"
@@ -462,5 +461,4 @@ class Roles(Case):
 
 
 if __name__ == "__main__":
-    outcome = unittest.main(exit=False, verbosity=2).result
-    sys.exit(1 if not outcome.wasSuccessful() else SKIPPED if outcome.skipped else 0)
+    unittest.main()

@@ -3,11 +3,10 @@
 import hashlib
 import os
 import shutil
-import sys
 import unittest
 
 from builder import digest, entry, tar
-from images_test import FOUND, PASS, REFUSED, SKIPPED, Case, base
+from images_test import FOUND, PASS, REFUSED, Case, base
 
 NO_FAULTS = "x-seedbed: {faults: {end_ms: 500, dose: []}}\n"
 MIB = 1 << 20
@@ -136,7 +135,4 @@ class Cache(WithEngine):
 
 
 if __name__ == "__main__":
-    outcome = unittest.main(exit=False).result
-    if not outcome.wasSuccessful():
-        sys.exit(1)
-    sys.exit(SKIPPED if len(outcome.skipped) == outcome.testsRun else 0)
+    unittest.main()

@@ -13,7 +13,6 @@ import pathlib
 import random
 import shutil
 import subprocess
-import sys
 import tempfile
 import textwrap
 import unittest
@@ -33,7 +32,7 @@ from builder import (
     tar,
 )
 
-PASS, FOUND, REFUSED, SKIPPED = 0, 1, 4, 77
+PASS, FOUND, REFUSED = 0, 1, 4
 NOBODY = 65534
 AS_USER = {"user": NOBODY, "group": NOBODY, "extra_groups": []} if os.getuid() == 0 else {}
 USERS = tar(entry("etc/passwd", "root:x:0:0::/root:/bin/sh\nann:x:70:71::/home/ann:/bin/sh\n"),
@@ -538,7 +537,4 @@ class Compose(Case):
 
 
 if __name__ == "__main__":
-    result = unittest.main(exit=False).result
-    if not result.wasSuccessful():
-        sys.exit(1)
-    sys.exit(SKIPPED if len(result.skipped) == result.testsRun else 0)
+    unittest.main()

@@ -16,7 +16,7 @@ import unittest
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 sys.path[:0] = [str(ROOT / "tests/programs/compose"), str(ROOT / "nodes/python")]
 
-from compose_test import FOUND, PASS, REFUSED, SEEDBED, SKIPPED, Case  # noqa: E402
+from compose_test import FOUND, PASS, REFUSED, SEEDBED, Case  # noqa: E402
 from seedbed import Run  # noqa: E402
 from seedbed_model import check_linearizable  # noqa: E402
 
@@ -366,7 +366,4 @@ class Template(Project):
 
 
 if __name__ == "__main__":
-    result = unittest.main(exit=False).result
-    if not result.wasSuccessful():
-        sys.exit(1)
-    sys.exit(SKIPPED if len(result.skipped) == result.testsRun else 0)
+    unittest.main()

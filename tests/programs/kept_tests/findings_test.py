@@ -9,14 +9,13 @@ import pathlib
 import re
 import sqlite3
 import subprocess
-import sys
 import tempfile
 import textwrap
 import unittest
 
 SEEDBED = os.path.abspath(os.environ["SEEDBED"])
 ROOT = pathlib.Path(__file__).resolve().parents[3]
-PASS, FOUND, REFUSED, INCOMPLETE, SKIPPED = 0, 1, 4, 7, 77
+PASS, FOUND, REFUSED, INCOMPLETE = 0, 1, 4, 7
 # The code that words how a run of programs has ended.
 WORDING = (
     "sim/check/compat/stored_sentence.cc sim/child/child.cc sim/child/memory_limit.cc "
@@ -207,7 +206,4 @@ class Phrases(Case):
 
 
 if __name__ == "__main__":
-    result = unittest.main(exit=False).result
-    if not result.wasSuccessful():
-        sys.exit(1)
-    sys.exit(SKIPPED if len(result.skipped) == result.testsRun else 0)
+    unittest.main()

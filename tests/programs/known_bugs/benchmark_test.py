@@ -7,13 +7,11 @@ import importlib.util
 import os
 import pathlib
 import subprocess
-import sys
 import tempfile
 import unittest
 import zipfile
 
 TOOL = pathlib.Path(__file__).resolve().parents[3] / "tools/dev/known_bugs"
-SKIPPED = 77
 SCENARIO = """protocol: "servers"
 role { name: "idle" command: "sleep 1000" }
 role { name: "user" client: true command: "sh -c '. ${{PYTHONPATH%%:*}}/toy.sh' {draw:n|1|2|3|4}" }
@@ -129,5 +127,4 @@ class Benchmark(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    outcome = unittest.main(exit=False, verbosity=2).result
-    sys.exit(1 if not outcome.wasSuccessful() else SKIPPED if outcome.skipped else 0)
+    unittest.main()

@@ -8,7 +8,6 @@ import os
 import pathlib
 import shutil
 import subprocess
-import sys
 import tempfile
 import textwrap
 import unittest
@@ -18,7 +17,6 @@ import clients
 
 SEEDBED = os.path.abspath(os.environ["SEEDBED"])
 ROOT = pathlib.Path(__file__).resolve().parents[3]
-SKIPPED = 77
 SERVERS = 'protocol: "servers"\n'
 MAELSTROM = 'protocol: "maelstrom"\n'
 IDLE = 'role { name: "kv" command: "sleep 1000" }\n'
@@ -383,6 +381,4 @@ class PythonStyles(Project):
 
 
 if __name__ == "__main__":
-    outcome = unittest.main(exit=False).result
-    is_skipped = outcome.skipped and len(outcome.skipped) >= outcome.testsRun
-    sys.exit(1 if not outcome.wasSuccessful() else SKIPPED if is_skipped else 0)
+    unittest.main()

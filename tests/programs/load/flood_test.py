@@ -7,12 +7,11 @@ import json
 import os
 import pathlib
 import subprocess
-import sys
 import tempfile
 import unittest
 
 SEEDBED = os.path.abspath(os.environ["SEEDBED"])
-FOUND, STOPPED, NOT_TESTED, SKIPPED = 1, 124, 125, 77
+FOUND, STOPPED, NOT_TESTED = 1, 124, 125
 
 
 class EndlessOutput(unittest.TestCase):
@@ -56,5 +55,4 @@ class EndlessOutput(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    outcome = unittest.main(exit=False).result
-    sys.exit(1 if not outcome.wasSuccessful() else SKIPPED if outcome.skipped else 0)
+    unittest.main()

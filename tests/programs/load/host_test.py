@@ -20,7 +20,7 @@ sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1] / "images"))
 import builder
 
 SEEDBED = os.path.abspath(os.environ["SEEDBED"])
-PASS, FOUND, INCONCLUSIVE, SKIPPED = 0, 1, 2, 77
+PASS, FOUND, INCONCLUSIVE = 0, 1, 2
 PYTHON = "/usr/bin/python3 -S"
 GIB = 1 << 30
 ONE_WORKER = ("--seeds", "2", "--workers", "1")
@@ -294,5 +294,4 @@ class Kills(Case):
 
 
 if __name__ == "__main__":
-    outcome = unittest.main(exit=False, verbosity=2).result
-    sys.exit(1 if not outcome.wasSuccessful() else SKIPPED if outcome.skipped else 0)
+    unittest.main()

@@ -9,14 +9,12 @@ import pathlib
 import resource
 import signal
 import subprocess
-import sys
 import tempfile
 import textwrap
 import time
 import unittest
 
 SEEDBED = os.path.abspath(os.environ["SEEDBED"])
-SKIPPED = 77
 INCONCLUSIVE = 2
 
 # An echo node, which calls first() when its first request comes. It cooperates if told to.
@@ -314,5 +312,4 @@ class Costs(Case):
 
 
 if __name__ == "__main__":
-    outcome = unittest.main(exit=False, verbosity=2).result
-    sys.exit(1 if not outcome.wasSuccessful() else SKIPPED if outcome.skipped else 0)
+    unittest.main()

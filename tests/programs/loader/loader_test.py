@@ -9,7 +9,7 @@ import unittest
 
 sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1] / "compose"))
 
-from compose_test import FOUND, PASS, SKIPPED, Case
+from compose_test import FOUND, PASS, Case
 
 HUNT = ("--workers=1", "--twice=0")
 SLEEPERS = """
@@ -100,7 +100,4 @@ class Disks(Case):
 
 
 if __name__ == "__main__":
-    result = unittest.main(exit=False).result
-    if not result.wasSuccessful():
-        sys.exit(1)
-    sys.exit(SKIPPED if len(result.skipped) == result.testsRun else 0)
+    unittest.main()

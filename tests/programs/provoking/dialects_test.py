@@ -13,7 +13,7 @@ import subprocess
 import types
 import unittest
 
-from http_test import FOUND, INCONCLUSIVE, PASS, PYTHON, REFUSED, Case, main
+from http_test import FOUND, INCONCLUSIVE, PASS, PYTHON, REFUSED, Case
 from seedbed_http_client import Reply
 
 NOTES = {"service": "api:8000", "model": "multiset", "write": 'POST /notes {"text": "{value}"}',
@@ -134,4 +134,4 @@ class Counts(Declared):
 
 
 if __name__ == "__main__":
-    main()
+    unittest.main()

@@ -4,8 +4,9 @@
 """
 
 import json
+import unittest
 
-from http_test import FOUND, ONE_CRASH, PASS, PYTHON, Service, main
+from http_test import FOUND, ONE_CRASH, PASS, PYTHON, Service
 
 INCOMPLETE = 7
 # Each client asks a random server, and each server greets the other.
@@ -148,4 +149,4 @@ class Traffic(Echoes):
 
 
 if __name__ == "__main__":
-    main()
+    unittest.main()

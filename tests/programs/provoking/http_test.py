@@ -15,7 +15,7 @@ from urllib.parse import parse_qsl, unquote
 sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1] / "compose"))
 sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[3] / "nodes/python/http_kit"))
 
-from compose_test import FOUND, INCONCLUSIVE, PASS, REFUSED, SKIPPED, Case
+from compose_test import FOUND, INCONCLUSIVE, PASS, REFUSED, Case
 from seedbed_http_request import Mistake, Request, json_path
 
 PYTHON = "/usr/bin/python3 -S"
@@ -181,12 +181,5 @@ class Features(Service):
         self.assertIn("is lost", self.run_project(FOUND, "--set", "limits.look_again_ms=0"))
 
 
-def main():
-    result = unittest.main(exit=False).result
-    if not result.wasSuccessful() or not result.testsRun:
-        sys.exit(1)
-    sys.exit(SKIPPED if len(result.skipped) == result.testsRun else 0)
-
-
 if __name__ == "__main__":
-    main()
+    unittest.main()

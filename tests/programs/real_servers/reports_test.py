@@ -5,10 +5,9 @@
 
 import json
 import shutil
-import sys
 import unittest
 
-from servers_test import IDLE, JUDGE, SHORT, SKIPPED, Case, one_fault
+from servers_test import IDLE, JUDGE, SHORT, Case, one_fault
 
 PYTHON = "/usr/bin/python3 -S s.py"
 SERVER = f'role {{ name: "s" command: "{PYTHON}" }}'
@@ -188,5 +187,4 @@ time.sleep(1000)""")
 
 
 if __name__ == "__main__":
-    outcome = unittest.main(exit=False, verbosity=2).result
-    sys.exit(1 if not outcome.wasSuccessful() else SKIPPED if outcome.skipped else 0)
+    unittest.main()

@@ -9,13 +9,11 @@ import pathlib
 import re
 import shutil
 import subprocess
-import sys
 import tempfile
 import textwrap
 import unittest
 
 SEEDBED = os.path.abspath(os.environ["SEEDBED"])
-SKIPPED = 77
 IDLE = 'role { name: "s" command: "sleep 1000" }\n'
 SHORT = "limits { progress_ms: 2000 settle_ms: 0 }\n"
 # A client whose only work is to let the run be judged.
@@ -364,5 +362,4 @@ class Etcd(Case):
 
 
 if __name__ == "__main__":
-    outcome = unittest.main(exit=False, verbosity=2).result
-    sys.exit(1 if not outcome.wasSuccessful() else SKIPPED if outcome.skipped else 0)
+    unittest.main()

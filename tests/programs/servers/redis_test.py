@@ -11,13 +11,11 @@ import os
 import pathlib
 import shutil
 import subprocess
-import sys
 import tempfile
 import unittest
 
 SEEDBED = os.path.abspath(os.environ["SEEDBED"])
 SCENARIOS = pathlib.Path(__file__).resolve().parents[3] / "scenarios/servers"
-SKIPPED = 77
 CLIENT = "role[client].command=/usr/bin/python3 redis/client.py"
 
 
@@ -92,5 +90,4 @@ class Redis(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    outcome = unittest.main(exit=False, verbosity=2).result
-    sys.exit(1 if not outcome.wasSuccessful() else SKIPPED if outcome.skipped else 0)
+    unittest.main()

@@ -8,7 +8,6 @@ import os
 import pathlib
 import re
 import subprocess
-import sys
 import tempfile
 import textwrap
 import unittest
@@ -204,14 +203,12 @@ class Records(Case):
                          ["16885471471045329737", "996994195564580947"])
 
 
-def bytes_decide_here():
+def setUpModule():
     ended = subprocess.run([SEEDBED, "exec", "--", "true"], capture_output=True, check=False)
     fixed = subprocess.run(["setarch", "-R", "true"], capture_output=True, check=False)
-    return ended.returncode == 0 and fixed.returncode == 0
+    if ended.returncode != 0 or fixed.returncode != 0:
+        raise unittest.SkipTest("the supervisor cannot run here with fixed addresses")
 
 
 if __name__ == "__main__":
-    if not bytes_decide_here():
-        print("the supervisor cannot run here with fixed addresses")
-        sys.exit(77)
     unittest.main()

@@ -6,7 +6,6 @@ import pathlib
 import re
 import signal
 import subprocess
-import sys
 import tempfile
 import time
 import unittest
@@ -194,5 +193,4 @@ class Limits(Case):
 
 
 if __name__ == "__main__":
-    ended = unittest.main(exit=False).result
-    sys.exit(1 if not ended.wasSuccessful() else 77 if ended.skipped else 0)
+    unittest.main()

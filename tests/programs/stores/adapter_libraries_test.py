@@ -12,7 +12,6 @@ import unittest
 from pathlib import Path
 
 NODES = Path(__file__).resolve().parents[3] / "nodes"
-SKIPPED = 77
 # Each adapter answers with its arguments, so that their order and types show.
 EXCHANGES = {
     "increment k0": "ok",
@@ -136,7 +135,4 @@ class Java(Case):
 
 
 if __name__ == "__main__":
-    outcome = unittest.main(exit=False, verbosity=2).result
-    if not outcome.wasSuccessful():
-        sys.exit(1)
-    sys.exit(SKIPPED if len(outcome.skipped) == outcome.testsRun else 0)
+    unittest.main()

@@ -10,7 +10,6 @@ import os
 import re
 import shutil
 import subprocess
-import sys
 import tempfile
 import unittest
 from pathlib import Path
@@ -18,7 +17,6 @@ from pathlib import Path
 HERE = Path(__file__).resolve().parent
 SEEDBED = os.path.abspath(os.environ["SEEDBED"])
 SCALE = 20 if os.environ.get("SEEDBED_FULL") == "1" else 1
-SKIPPED = 77
 REFUSED = 4
 SERVER = "/usr/bin/python3 -S toy_server.py {directory} {first}"
 ADAPTER = "/usr/bin/python3 -S toy_adapter.py"
@@ -396,7 +394,4 @@ class Templates(Case):
 
 
 if __name__ == "__main__":
-    outcome = unittest.main(exit=False, verbosity=2).result
-    if not outcome.wasSuccessful():
-        sys.exit(1)
-    sys.exit(SKIPPED if len(outcome.skipped) == outcome.testsRun else 0)
+    unittest.main()

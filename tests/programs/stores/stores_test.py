@@ -13,7 +13,6 @@ import re
 import runpy
 import shutil
 import subprocess
-import sys
 import tempfile
 import unittest
 from pathlib import Path
@@ -21,7 +20,6 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[3]
 SEEDBED = os.path.abspath(os.environ["SEEDBED"])
 SCALE = 20 if os.environ.get("SEEDBED_FULL") == "1" else 1
-SKIPPED = 77
 DURABLE = "acknowledged commits survive"
 SMALL_VALUES = ("--set", "workload.max_value_bytes=2000")
 
@@ -175,7 +173,4 @@ class Sqlite(Case):
 
 
 if __name__ == "__main__":
-    outcome = unittest.main(exit=False, verbosity=2).result
-    if not outcome.wasSuccessful():
-        sys.exit(1)
-    sys.exit(SKIPPED if len(outcome.skipped) == outcome.testsRun else 0)
+    unittest.main()

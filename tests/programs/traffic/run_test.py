@@ -8,13 +8,11 @@ import pathlib
 import re
 import shutil
 import subprocess
-import sys
 import tempfile
 import unittest
 
 SEEDBED = os.path.abspath(os.environ["SEEDBED"])
 SCENARIO = pathlib.Path(__file__).resolve().with_name("scenario.textproto")
-SKIPPED = 77
 
 
 class Case(unittest.TestCase):
@@ -116,5 +114,4 @@ class Captures(Case):
 
 
 if __name__ == "__main__":
-    result = unittest.main(exit=False, verbosity=2).result
-    sys.exit(1 if not result.wasSuccessful() else SKIPPED if result.skipped else 0)
+    unittest.main()

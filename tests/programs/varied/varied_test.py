@@ -8,11 +8,10 @@ import collections
 import json
 import random
 import subprocess
-import sys
 import unittest
 
 import gaps_test
-from gaps_test import ALWAYS, FOUND, PASS, PYTHON, REFUSED, SKIPPED
+from gaps_test import ALWAYS, FOUND, PASS, PYTHON, REFUSED
 
 SERVER = 'protocol: "servers" role { name: "kv" command: "sleep 1000" }\n'
 SHORT = "faults { end_ms: 2000 } limits { progress_ms: 4000 settle_ms: 0 }\n"
@@ -220,5 +219,4 @@ class Settings(Case):
 
 
 if __name__ == "__main__":
-    outcome = unittest.main(exit=False, verbosity=2).result
-    sys.exit(1 if not outcome.wasSuccessful() else SKIPPED if outcome.skipped else 0)
+    unittest.main()

@@ -14,7 +14,7 @@ from pathlib import Path
 
 sys.path[0] = str(Path(__file__).resolve().parents[1])
 
-from suite.unittest_cases import run_cases
+from suite.unittest_cases import run_cases  # noqa: E402
 
 
 def load_part(part: str, *all_parts: str) -> unittest.TestSuite:

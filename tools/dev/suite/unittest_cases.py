@@ -64,7 +64,9 @@ def run_cases(suite: unittest.TestSuite) -> int:
     tests = list(tests_of(suite))  # a suite forgets the tests that it has run
 
     def run(report: Path) -> bool:
-        result = unittest.TextTestRunner(verbosity=2, resultclass=Result).run(suite)
+        runner = unittest.TextTestRunner(verbosity=2)
+        vars(runner)["resultclass"] = Result  # mypy refuses this class as the argument
+        result = runner.run(suite)
         assert isinstance(result, Result)
         write_cases(report, cases_of(tests, result))
         return result.wasSuccessful()
