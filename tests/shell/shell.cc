@@ -7,6 +7,7 @@
 #include <cstdlib>
 #include <fstream>
 #include <iterator>
+#include <sstream>
 
 #include "tests/places/places.h"
 
@@ -59,9 +60,20 @@ std::string Shell::read(const std::string& name) const {
   return {std::istreambuf_iterator<char>(file), std::istreambuf_iterator<char>()};
 }
 
+std::string without_progress(const std::string& err) {
+  std::istringstream lines(err);
+  std::string rest;
+  for (std::string line; std::getline(lines, line);) {
+    if (line.starts_with('[') && line.find(" runs/s") != std::string::npos) continue;
+    rest += lines.eof() ? line : line + '\n';
+  }
+  return rest;
+}
+
 ::testing::AssertionResult is_one_error(const std::string& err, std::string_view text) {
-  const auto lines = std::count(err.begin(), err.end(), '\n');
-  if (err.starts_with("seedbed: error: ") && lines == 1 && err.find(text) != std::string::npos) {
+  const std::string rest = without_progress(err);
+  const auto lines = std::count(rest.begin(), rest.end(), '\n');
+  if (rest.starts_with("seedbed: error: ") && lines == 1 && rest.find(text) != std::string::npos) {
     return ::testing::AssertionSuccess();
   }
   return ::testing::AssertionFailure()

@@ -40,7 +40,10 @@ class Shell {
   std::filesystem::path folder_;
 };
 
-// Error output is one line that begins as all errors do and contains `text`.
+// Error output without the lines of progress, which a hunt prints after every ten real seconds.
+std::string without_progress(const std::string& err);
+
+// Apart from progress, error output is one line that begins like all errors and contains `text`.
 ::testing::AssertionResult is_one_error(const std::string& err, std::string_view text);
 
 }  // namespace seedbed

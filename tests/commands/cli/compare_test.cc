@@ -12,7 +12,7 @@ TEST(Compare, PutsScenariosBesideEachOther) {
   EXPECT_EQ(ran.code, 0) << ran.err;
   EXPECT_NE(ran.out.find("| kv/calm   | pass 3 "), std::string::npos) << ran.out;
   EXPECT_NE(ran.out.find("| kv/faults | get "), std::string::npos) << ran.out;
-  EXPECT_EQ(ran.err, "");
+  EXPECT_EQ(without_progress(ran.err), "");
 }
 
 TEST(Compare, SaysTheSameToPrograms) {

@@ -118,7 +118,7 @@ TEST(HuntStore, TwoHuntsAtOnceKeepTheResultsOfBoth) {
   const std::string line = "seedbed hunt kv/faults --mutant kv.forgetful --store s --seeds ";
   const Ran both = shell.run("(" + line + "1..1500 >a; echo $? >ca) & (" + line +
                              "501..2000 >b; echo $? >cb) & wait");
-  EXPECT_EQ(both.err, "");
+  EXPECT_EQ(without_progress(both.err), "");
   EXPECT_EQ(shell.read("ca") + shell.read("cb"), "1\n1\n");
   const auto all = shell.run(std::string(kHunt) + "--seeds 2000 --store s").json();
   EXPECT_EQ(all["runs_before"], 2000);

@@ -28,7 +28,7 @@ TEST(CompareSweep, MeasuresEveryPointOfTheGrid) {
   EXPECT_EQ(json[1]["verdicts"]["pass"], 2);
   const Ran ran = shell.run(command);
   EXPECT_TRUE(has(ran.out, "| true              | 6.00 ms | 100 % | pass 2 ")) << ran.out;
-  EXPECT_EQ(ran.err, "");
+  EXPECT_EQ(without_progress(ran.err), "");
 }
 
 TEST(CompareSweep, APointIsWhatTheSameSettingMeasures) {
