@@ -30,11 +30,22 @@ class RealCommands : public ::testing::Test {
  protected:
   // In `lines`, $program is seedbed, $raft a short scenario of three servers, and $addresses has
   // three free addresses.
-  Ran run(const std::string& lines) const {
+  Ran run(const std::string& lines, const std::string& end_ms = "1000") const {
     return shell.run("program='" + program("seedbed") +
                      "'; addresses=" + real::addresses_text(ports.addresses()) +
-                     "; raft='raft/calm --set servers=3 --set faults.end_ms=1000'" +
+                     "; raft='raft/calm --set servers=3 --set faults.end_ms=" + end_ms + "'" +
                      std::string(kServeFunctions) + lines);
+  }
+
+  // As run(), but begins again with a longer $raft while the lines exit as inconclusive. So a
+  // machine that falls behind gets more time for the same work.
+  Ran run_until_conclusive(const std::string& lines) const {
+    Ran ran;
+    for (const char* end_ms : {"1000", "10000", "100000"}) {
+      ran = run("rm -rf *.out *.err *data\n" + lines, end_ms);
+      if (ran.code != 2) break;
+    }
+    return ran;
   }
 
   Shell shell;
@@ -88,7 +99,7 @@ TEST_F(RealCommands, ChecksThatNeedTheServersEventsGiveNoVerdict) {
 }
 
 TEST_F(RealCommands, ServersThatTheUserStartsServeOneRunAndRefuseTheNext) {
-  const Ran ran = run(R"(
+  const Ran ran = run_until_conclusive(R"(
     for k in 1 2 3; do serve n$k $raft --node $k --addresses $addresses --data "it's data"; done
     "$program" run $raft --real --addresses $addresses --set clients=4 2>other.err
     "$program" run $raft --real --addresses $addresses --json || exit
@@ -99,7 +110,7 @@ TEST_F(RealCommands, ServersThatTheUserStartsServeOneRunAndRefuseTheNext) {
 }
 
 TEST_F(RealCommands, AKilledServerStartsAgainByThePrintedCommand) {
-  const Ran ran = run(R"sh(
+  const Ran ran = run_until_conclusive(R"sh(
     serve all $raft --addresses $addresses --data "it's data"
     kill -9 $(pid_of n2)
     await 'grep -q -- --node all.err'

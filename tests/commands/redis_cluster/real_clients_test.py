@@ -43,10 +43,16 @@ def cli(*words):
                           stdin=subprocess.DEVNULL, timeout=DEADLINE_SECONDS, check=False)
 
 
+def awaits_a_failover(test):
+    """Gives the test's cluster a short node timeout."""
+    test.settings = {"node_timeout_ms": 1500}
+    return test
+
+
 class ClusterTest(unittest.TestCase):
     def setUp(self):
         self.cluster = self.enterContext(SeedbedCluster())
-        self.cluster.start()
+        self.cluster.start(**getattr(getattr(self, self._testMethodName), "settings", {}))
         self.ports = self.cluster.ports
 
     def master_of(self, key, informant):
@@ -74,6 +80,7 @@ class ClusterTest(unittest.TestCase):
 
 
 class RedisCli(ClusterTest):
+    @awaits_a_failover
     def test_follows_moved_and_reads_a_key_after_its_master_was_killed(self):
         first, master = self.ports[0], self.ports[2]
         self.assertIn(f"MOVED 12182 {HOST}:{master}", cli("-p", first, "set", "foo", "bar").stdout)
@@ -121,6 +128,7 @@ class RedisPy(ClusterTest):
         self.client = redis.RedisCluster(startup_nodes=nodes, socket_timeout=DEADLINE_SECONDS)
         self.addCleanup(self.client.close)
 
+    @awaits_a_failover
     def test_reads_and_writes_through_a_failover(self):
         values = {f"key{i}": str(i).encode() for i in range(50)}
         for key, value in values.items():
@@ -374,7 +382,7 @@ class SameRepliesAsRedis(unittest.TestCase):
 
     def check_expiry(self):
         self.same(0, "set", "hello", "soon", "px", 20)
-        time.sleep(0.05)
+        time.sleep(0.05)  # expiry is the subject, and a slow machine only makes the wait longer
         self.assertIsNone(self.same(0, "get", "hello"))
         self.same(0, "set", "hello", "late", "exat", 1)
         self.assertIsNone(self.same(0, "get", "hello"))

@@ -97,11 +97,13 @@ class Servers(contextlib.ExitStack):
 
 
 class SeedbedCluster(Servers):
-    def start(self, servers=6, masters=3):
+    def start(self, servers=6, masters=3, node_timeout_ms=15_000):
+        """The timeout is that of Redis, so that a busy machine causes no failover."""
         self.ports = free_ports(servers)
         self.command = [os.environ["SEEDBED"], "serve", "redis_cluster/calm", "--data",
                         self.directory, "--set", f"servers={servers}", "--set",
-                        f"options.masters={masters}"]
+                        f"options.masters={masters}", "--set",
+                        f"options.node_timeout_ms={node_timeout_ms}"]
         serve = self.spawn(*self.command, "--port", self.ports[0] - 1, stdout=subprocess.PIPE,
                            text=True)
         self.pids = {}

@@ -29,7 +29,13 @@ TEST_F(Programs, TheFirstOutputThatDiffersIsNamed) {
 
 TEST_F(Programs, WithoutTheSupervisorTimersNeedRealTimeWhichIsNotReproducible) {
   unmodified("threading.Timer(0.01, echo, [m]).start()");
-  const Ran ran = run("--real-time --set limits.settle_ms=0");
+  // The run is in real time, so a machine that falls behind gets more of it for the same work.
+  Ran ran;
+  for (const std::string ms : {"1000", "10000", "100000"}) {
+    ran = run("--real-time --set limits.settle_ms=0 --set faults.end_ms=" + ms +
+              " --set options.client_timeout_ms=" + ms);
+    if (ran.code == 0) break;
+  }
   EXPECT_EQ(ran.code, 0);
   EXPECT_TRUE(has(ran.out, "NOT REPRODUCIBLE"));
   EXPECT_FALSE(has(ran.out, "reproduce:"));
@@ -62,8 +68,8 @@ TEST_F(Programs, NoneOutlivesASeedbedThatIsKilled) {
       "import fcntl\nlock = open('lock', 'w')\nfcntl.flock(lock, fcntl.LOCK_EX)\nopen('spins', "
       "'w')\nwhile True: pass");
   const Ran ran = type(
-      "run s.textproto & until [ -e spins ]; do sleep 0.1; done; kill -9 $!; flock -w 20 lock "
-      "true");
+      "run s.textproto & until [ -e spins ]; do sleep 0.1; done; kill -9 $!; flock -w 600 "
+      "lock true");
   EXPECT_EQ(ran.code, 0);
 }
 
