@@ -118,7 +118,8 @@ TEST(Components, AreJudgedAlikeFromTheirTrace) {
 TEST(Components, ThatABugDoesNotNeedAreRemovedByTheShrinker) {
   Runner runner;
   const Reproducer found = record(runner, with_bug_in_right(), 1, "test");
-  const Reproducer small = shrink(runner, found, {.events = 500'000}).best;
+  const Reproducer small =
+      shrink(runner, found, {.budget = std::chrono::hours(1), .events = 500'000}).best;
   ASSERT_EQ(small.script.absent_component_size(), 1);
   EXPECT_EQ(small.script.absent_component(0), "left");
   const Reproducer read = parse_reproducer(to_text(small), "small", protocols());

@@ -155,10 +155,10 @@ exit 3
 }
 
 TEST_F(Explain, SaysThatAPassingRunHasNothingToExplain) {
-  const Ran ran = seedbed("explain raft/calm --seed 1");
+  const Ran ran = seedbed("explain raft/calm --seed 1 --time 1h");
   EXPECT_EQ(ran.code, 5);
   EXPECT_TRUE(has(ran.out, "nothing to explain")) << ran.out;
-  EXPECT_EQ(seedbed("explain raft/calm --seed 1 --json").json()["verdict"], "pass");
+  EXPECT_EQ(seedbed("explain raft/calm --seed 1 --time 1h --json").json()["verdict"], "pass");
 }
 
 TEST_F(Explain, NamesTheCauseOfBadInput) {

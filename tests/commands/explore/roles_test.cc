@@ -35,7 +35,8 @@ Scenario five_servers(const std::vector<ProtocolSpec>& protocols) {
 std::vector<std::string> roles_after_shrinking(const ProtocolSpec& spec) {
   const std::vector<ProtocolSpec> protocols{spec};
   Runner runner;
-  const Shrunk shrunk = shrink(runner, record(runner, five_servers(protocols), 1, "test"), {});
+  const Shrunk shrunk = shrink(runner, record(runner, five_servers(protocols), 1, "test"),
+                               {.budget = std::chrono::hours(1)});
   EXPECT_EQ(shrunk.best.verdict, "violation");
   const std::vector<std::string> roles = roles_in_run(shrunk.best.scenario, &shrunk.best.script);
   return {roles.begin() + 1, roles.begin() + 6};

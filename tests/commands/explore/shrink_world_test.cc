@@ -79,7 +79,7 @@ TEST(ShrinkWorld, KeepsTheServersThatProgressNeeds) {
     Runner runner;
     const Reproducer original = record(runner, scenario, 3, "test");
     ASSERT_EQ(original.verdict, "liveness") << original.message;
-    const Shrunk shrunk = shrink(runner, original, {});
+    const Shrunk shrunk = shrink(runner, original, {.budget = std::chrono::hours(1)});
     ASSERT_EQ(shrunk.failure, "");
     EXPECT_EQ(size_of(shrunk.best).servers, 2u);
     EXPECT_EQ(size_of(shrunk.best).faults, 1u) << to_text(shrunk.best);

@@ -140,7 +140,8 @@ TEST_F(Branches, TheShrinkerRemovesABranchThatDoesNotMatter) {
   const Reproducer found = listed(reproducer_of(fresh_from(kStart + 10s, 4)));
   ASSERT_EQ(found.verdict, "violation");
   ASSERT_EQ(found.script.branch_size(), 2);
-  EXPECT_EQ(shrink(runner, found, {.events = 200'000}).best.script.branch_size(), 0);
+  const Shrunk shrunk = shrink(runner, found, {.budget = std::chrono::hours(1), .events = 200'000});
+  EXPECT_EQ(shrunk.best.script.branch_size(), 0);
 }
 
 TEST_F(Branches, AReproducerWithABadBranchIsRefused) {

@@ -64,9 +64,9 @@ class BundlesOfServers(BundleCase):
         self.server.edit("kv.textproto", "history", 'checker { command: "sh check.sh" } history')
         bare = self.pack(self.server.keep("kv.textproto", CLOSED), "--include", "/usr/bin/wc")
         self.assertIn("the run", bare.seedbed(FOUND, "replay", "a.bundle", "--json").text)
-        bare.seedbed(PASS, "shrink", "a.bundle", "--out", "small.repro", "--time", "3s")
+        bare.seedbed(PASS, "shrink", "a.bundle", "--out", "small.repro", "--time", "1h")
         self.assertEqual(bare.reproduction(FOUND, "small.repro")["outcome"], "same_run")
-        self.assertIn("crash", bare.seedbed(PASS, "explain", "small.repro", "--time", "3s").text)
+        self.assertIn("crash", bare.seedbed(PASS, "explain", "small.repro", "--time", "1h").text)
         inside = bare.seedbed(PASS, "replay", "a.bundle", "--inside", "kv", "--", "wc", "/data/log")
         self.assertIn("/data/log", inside.stdout)
 

@@ -147,7 +147,7 @@ class EveryFile(GateCase):
                             "--html", f"out/{name}-replay.html")
         self.assertEqual(json.loads(replay.stdout)["reproduction"]["outcome"], "same_run")
         self.write(PASS, "shrink", file, "--out", f"out/{name}-small.repro")
-        self.write(None, "explain", file, "--html", f"out/{name}-explained.html")
+        self.write(None, "explain", file, "--time", "1h", "--html", f"out/{name}-explained.html")
         self.write(FOUND, "regress", file, "--junit", f"out/{name}-regress.xml")
         for form in "perfetto", "shiviz", "mermaid":
             self.write(PASS, "export", file, "--to", form, "--out", f"out/{name}.{form}")

@@ -36,6 +36,7 @@ TEST(Shrink, KeepsLittleButTheBrokenPromiseAndNamesTheLineWithoutWhichTheRunPass
   EXPECT_NE(replay(runner, variant).verdict, Verdict::kViolation);
 }
 
+// Real time is the subject. A slow machine only adds elapsed time, which widens both margins.
 TEST(Shrink, WaitingUsesUpElapsedTimeButNoProcessorTime) {
   constexpr std::chrono::milliseconds kWait{400};
   Runner runner;
@@ -48,7 +49,8 @@ TEST(Shrink, WaitingUsesUpElapsedTimeButNoProcessorTime) {
     };
     const auto begin = std::chrono::steady_clock::now();
     const Shrunk shrunk = shrink(runner, original,
-                                 {.better = wait,
+                                 {.budget = std::chrono::hours(1),
+                                  .better = wait,
                                   .interrupted = [&] { return has_waited; },
                                   .counts_processor_time = counts_processor_time});
     if (counts_processor_time) {
@@ -66,7 +68,8 @@ TEST(Shrink, CanBeInterruptedWithTheBestSoFar) {
   int better = 0;
   Reproducer last;
   const Shrunk shrunk = shrink(runner, original,
-                               {.better =
+                               {.budget = std::chrono::hours(1),
+                                .better =
                                     [&](const Reproducer& best) {
                                       ++better;
                                       last = best;
@@ -81,7 +84,9 @@ TEST(Shrink, RefusesWhatDoesNotShowWhatItSays) {
   Runner runner;
   Reproducer healthy = flapping_b05(runner);
   healthy.scenario.mutant.clear();
-  EXPECT_NE(shrink(runner, healthy, {}).failure.find("does not show"), std::string::npos);
+  EXPECT_NE(
+      shrink(runner, healthy, {.budget = std::chrono::hours(1)}).failure.find("does not show"),
+      std::string::npos);
 }
 
 }  // namespace

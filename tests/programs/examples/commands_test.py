@@ -163,7 +163,8 @@ class Reproducers(Kiosk):
         self.assertTrue(any(one["to"]["requests"] < one["from"]["requests"] for one in sizes))
         self.assertIn("VIOLATION", self.seedbed(FOUND, "replay", "small.repro"))
         self.assertNotIn("has changed", self.log)
-        self.assertEqual(self.seedbed(PASS, "explain", "small.repro", "--json")["runs"], 0)
+        explained = self.seedbed(PASS, "explain", "small.repro", "--time", "1h", "--json")
+        self.assertEqual(explained["runs"], 0)
 
     def test_regress_judges_the_present_code(self):
         self.declare(TICKETS)

@@ -29,7 +29,8 @@ class Case(unittest.TestCase):
             words, cwd=self.folder, env=self.environment, errors="surrogateescape", timeout=800,
             **defaults | options,
         )
-        self.assertEqual(done.returncode, code, f"{done.stdout}\n{done.stderr}"[-5000:])
+        if code is not None:
+            self.assertEqual(done.returncode, code, f"{done.stdout}\n{done.stderr}"[-5000:])
         return done
 
     def exec(self, *words, **options):

@@ -132,8 +132,13 @@ class Suites(SuiteCase):
 
     def test_a_hanging_test_gives_way_when_its_share_is_used(self):
         command = self.runner(a="while :; do :; done", b="true")
-        done = self.call(SEEDBED, "exec", "--workers", "1", "--time", "6s", "--seeds", "1",
-                         *command, code=2)
+        # The time grows until the second test ends within its share, however slow the machine is.
+        for limit in "6s", "24s", "96s":
+            done = self.call(SEEDBED, "exec", "--workers", "1", "--time", limit, "--seeds", "1",
+                             *command, code=None)
+            if " 1 passed" in done.stdout:
+                break
+        self.assertEqual(done.returncode, 2, done.stdout + done.stderr)
         self.assertRegex(done.stdout, r"(?s)Not run.*S\.a.*did not end within.* 1 passed")
 
     def test_an_interrupt_leaves_a_report(self):

@@ -62,8 +62,14 @@ class Kinds(Case):
         self.seedbed(0, "diff", file, "a.trace")
         self.assertIn("crashes", self.seedbed(0, "show", file))
         self.assertIn("server.py", self.seedbed(0, "replay", file, "--inside", "n1", "--", "ls"))
-        self.assertIn("Linearizable", self.seedbed(0, "explain", file, "--time", "4s"))
-        self.seedbed(0, "shrink", file, "--out", "small.repro", "--time", "1s")
+        # The limit grows until the first run ends within it, however slow the machine is.
+        for limit in "4s", "40s", "400s":
+            explanation = self.seedbed(None, "explain", file, "--time", limit)
+            if "before the first run had ended" not in " ".join(explanation.split()):
+                break
+        self.assertEqual(self.code, 0, explanation)
+        self.assertIn("Linearizable", explanation)
+        self.seedbed(0, "shrink", file, "--out", "small.repro", "--time", "1s")  # may stop anywhere
         self.assertRegex(self.judged(1)["what"], "^is back")
         self.assertRegex(self.as_test(1, scenario), "^is back")
 

@@ -51,7 +51,7 @@ class ProjectTest(unittest.TestCase):
         self.write("switches.py", f"HAS_BUG = {has_bug}\nIS_EDITED = {is_edited}\n")
 
     def seedbed(self, code, *arguments, folder=None, program=SEEDBED, **variables):
-        """Returns the stdout of a command that must exit with `code`."""
+        """Returns the stdout of a command that must exit with `code`, unless that is None."""
         ran = subprocess.run(
             [program, *map(str, arguments)],
             cwd=folder or self.project,
@@ -61,7 +61,8 @@ class ProjectTest(unittest.TestCase):
             encoding="utf-8",
             check=False,
         )
-        self.assertEqual(ran.returncode, code, ran.stdout + ran.stderr)
+        self.code = ran.returncode
+        self.assertIn(code, (self.code, None), ran.stdout + ran.stderr)
         return ran.stdout
 
     def keep(self, scenario, *options, folder=None):
