@@ -6,9 +6,10 @@ import os
 import re
 import subprocess
 import tarfile
+import unittest
 from pathlib import Path
 
-from machines import EXEC, FOUND, PASS, REFUSED, ROOT, Case, in_namespace, main
+from machines import EXEC, FOUND, PASS, REFUSED, ROOT, Case, in_namespace
 from secrets_test import contents_of
 
 PLANTED = re.compile(rb"planted\d{3}")
@@ -146,7 +147,7 @@ class EveryFile(GateCase):
                             "--html", f"out/{name}-replay.html")
         self.assertEqual(json.loads(replay.stdout)["reproduction"]["outcome"], "same_run")
         self.write(PASS, "shrink", file, "--out", f"out/{name}-small.repro")
-        self.write(None, "explain", file, "--html", f"out/{name}-explained.html")
+        self.write(None, "explain", file, "--time", "1h", "--html", f"out/{name}-explained.html")
         self.write(FOUND, "regress", file, "--junit", f"out/{name}-regress.xml")
         for form in "perfetto", "shiviz", "mermaid":
             self.write(PASS, "export", file, "--to", form, "--out", f"out/{name}.{form}")
@@ -398,4 +399,4 @@ class Sources(GateCase):
 
 
 if __name__ == "__main__":
-    main()
+    unittest.main()

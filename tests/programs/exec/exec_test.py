@@ -29,7 +29,8 @@ class Case(unittest.TestCase):
             words, cwd=self.folder, env=self.environment, errors="surrogateescape", timeout=800,
             **defaults | options,
         )
-        self.assertEqual(done.returncode, code, f"{done.stdout}\n{done.stderr}"[-5000:])
+        if code is not None:
+            self.assertEqual(done.returncode, code, f"{done.stdout}\n{done.stderr}"[-5000:])
         return done
 
     def exec(self, *words, **options):
@@ -340,5 +341,4 @@ class Java(Case):
 
 
 if __name__ == "__main__":
-    result = unittest.main(exit=False).result
-    sys.exit(1 if not result.wasSuccessful() else 77 if result.skipped else 0)
+    unittest.main()
