@@ -27,11 +27,8 @@ function(seedbed_install_command target suffix)
   endif()
   # What running the examples leaves behind.
   set(products "/(__pycache__|[.]pytest_cache|node_modules|seedbed_reproducers|target)$")
-  install(DIRECTORY scenarios DESTINATION share/seedbed USE_SOURCE_PERMISSIONS ${component}
-    FILES_MATCHING PATTERN "*.textproto" PATTERN "*.repro" PATTERN "*.py" PATTERN "*.sh"
-    PATTERN "*.conf" REGEX ${products} EXCLUDE)
-  install(DIRECTORY exercises integrations nodes DESTINATION share/seedbed USE_SOURCE_PERMISSIONS
-    ${component} REGEX ${products} EXCLUDE)
+  install(DIRECTORY exercises integrations nodes scenarios DESTINATION share/seedbed
+    USE_SOURCE_PERMISSIONS ${component} REGEX ${products} EXCLUDE)
   install(FILES LICENSE DESTINATION share/doc/seedbed ${component})
   # The pages keep their paths, and so their links to each other.
   string(CONFIGURE [[
