@@ -66,10 +66,21 @@ if(SEEDBED_SANITIZE)
   target_link_options(seedbed_options INTERFACE -fsanitize=${SEEDBED_SANITIZE})
 endif()
 
+# seedbed_generated_sources(TARGET files...): adds files that custom commands write. These commands
+# also get a target of their own. Otherwise they, and so all units of TARGET, would wait until the
+# libraries that TARGET links are complete.
+function(seedbed_generated_sources target)
+  cmake_path(GET ARGV1 STEM first)
+  add_custom_target(${target}_generate_${first} DEPENDS ${ARGN})
+  add_dependencies(${target} ${target}_generate_${first})
+  target_sources(${target} PRIVATE ${ARGN})
+endfunction()
+
 # seedbed_protobuf(TARGET protos...): generates sim/x/y.pb.h from sim/x/y.proto. All protos are
 # named from the root of the repository, in imports and in #include. (protobuf_generate names them
 # from their own folder, so that two files of one name collide.)
 function(seedbed_protobuf target)
+  set(generated "")
   foreach(proto ${ARGN})
     file(RELATIVE_PATH path ${PROJECT_SOURCE_DIR} ${proto})
     string(REGEX REPLACE "\\.proto$" "" stem ${PROJECT_BINARY_DIR}/${path})
@@ -78,8 +89,11 @@ function(seedbed_protobuf target)
       COMMAND protobuf::protoc --cpp_out=${PROJECT_BINARY_DIR} -I ${PROJECT_SOURCE_DIR} ${proto}
       DEPENDS ${proto} protobuf::protoc
       VERBATIM)
-    target_sources(${target} PRIVATE ${stem}.pb.cc ${stem}.pb.h)
+    list(APPEND generated ${stem}.pb.cc ${stem}.pb.h)
   endforeach()
+  if(generated)
+    seedbed_generated_sources(${target} ${generated})
+  endif()
 endfunction()
 
 # seedbed_files(RESULT PATTERN [DEEPER_PATTERN]): the files of the current folder and of its
@@ -209,5 +223,5 @@ function(seedbed_embed_file target function file)
     DEPENDS ${file} ${script}
     COMMENT "Embedding ${function}"
     VERBATIM)
-  target_sources(${target} PRIVATE ${source})
+  seedbed_generated_sources(${target} ${source})
 endfunction()
