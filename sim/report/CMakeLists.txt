@@ -2,9 +2,14 @@ if(NOT EMSCRIPTEN)
   find_package(ZLIB REQUIRED)
 endif()
 
+# A lean program leaves out the second library (see tools/cli/common/partial_program.h).
+file(GLOB optional CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} compat/*.cc timeline.cc)
 seedbed_library(report
   DEPENDS seedbed::core seedbed::world seedbed::fault seedbed::history seedbed::check seedbed::run
-          seedbed::explore COLD)
+          seedbed::explore COLD EXCEPT ${optional})
+seedbed_library(report_optional DEPENDS seedbed::report seedbed::check_optional COLD
+  ONLY ${optional})
+seedbed_link_optional(seedbed_report seedbed::report_optional)
 target_link_libraries(seedbed_report PRIVATE
   ZLIB::ZLIB $<BUILD_INTERFACE:nlohmann_json::nlohmann_json>)
 

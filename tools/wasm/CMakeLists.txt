@@ -17,7 +17,7 @@ endfunction()
 
 seedbed_wasm_program(simulator seedbed_answer simulator.cc stand_ins.cc)
 target_link_libraries(simulator PRIVATE
-  seedbed::play seedbed::registry nlohmann_json::nlohmann_json)
+  seedbed::play seedbed::registry seedbed::check_optional nlohmann_json::nlohmann_json)
 # This saves a fourteenth of the download.
 set(features exception-handling bulk-memory sign-ext nontrapping-float-to-int mutable-globals
   reference-types multivalue)

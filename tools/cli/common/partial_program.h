@@ -6,8 +6,9 @@
 //   require_linked("maelstrom", context.program);
 //
 // A lean program is a partial one that also lacks the optional parts: the supervisor, images,
-// Compose, real sockets, the readers of histories, and the commands that rest on them. The
-// stand-ins of tools/cli/lean take their place, and throw PartsNotLinked, with the same effect.
+// Compose, real sockets, the readers of histories, certificates, the checks that no built-in system
+// uses, and the commands that rest on them. The stand-ins of tools/cli/lean take their place, and
+// throw PartsNotLinked, with the same effect.
 #pragma once
 
 #include <span>

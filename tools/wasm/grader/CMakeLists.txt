@@ -24,6 +24,7 @@ seedbed_combine(grader FILES ${shared} GROUPS protocols/ sim/programs/ sim/explo
 file(GLOB_RECURSE schemas CONFIGURE_DEPENDS
   ${root}/protocols/maelstrom/*.proto ${root}/sim/programs/*.proto)
 seedbed_protobuf(grader ${schemas})
-target_link_libraries(grader PRIVATE seedbed::learn seedbed::play nlohmann_json::nlohmann_json)
+target_link_libraries(grader PRIVATE
+  seedbed::learn seedbed::play seedbed::check_optional nlohmann_json::nlohmann_json)
 target_link_options(grader PRIVATE --js-library=${CMAKE_CURRENT_SOURCE_DIR}/imports.js)
 set_property(TARGET grader APPEND PROPERTY LINK_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/imports.js)
