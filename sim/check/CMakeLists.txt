@@ -20,3 +20,5 @@ seedbed_library(check DEPENDS seedbed::core seedbed::history EXCEPT ${optional}
 seedbed_library(check_optional DEPENDS seedbed::check ONLY ${optional}
   WARM_GROUPS "/(compat|counterexample|verifier)/" "/(services|workloads)/")
 seedbed_link_optional(seedbed_check seedbed::check_optional)
+# The two archives call each other, and a program may need a third pass over them.
+set_target_properties(seedbed_check PROPERTIES LINK_INTERFACE_MULTIPLICITY 3)
