@@ -18,7 +18,7 @@ seedbed_library(check DEPENDS seedbed::core seedbed::history EXCEPT ${optional}
   ALONE linear/staleness.cc model/bank.cc model/collection.cc model/counter.cc model/mutex.cc
         model/queue.cc model/register.cc model/transactions.cc)
 seedbed_library(check_optional DEPENDS seedbed::check ONLY ${optional}
-  WARM_GROUPS "/(compat|counterexample|verifier)/" "/(services|workloads)/")
+  WARM_GROUPS "/(compat|counterexample|verifier)/" "/(services|workloads)/" GROUPS /isolation/)
 seedbed_link_optional(seedbed_check seedbed::check_optional)
 # The two archives call each other, and a program may need a third pass over them.
 set_target_properties(seedbed_check PROPERTIES LINK_INTERFACE_MULTIPLICITY 3)
