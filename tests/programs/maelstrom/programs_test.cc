@@ -34,7 +34,7 @@ TEST_F(Programs, WithoutTheSupervisorTimersNeedRealTimeWhichIsNotReproducible) {
   for (const std::string ms : {"1000", "10000", "100000"}) {
     ran = run("--real-time --set limits.settle_ms=0 --set faults.end_ms=" + ms +
               " --set options.client_timeout_ms=" + ms);
-    const bool is_slow = has(ran.out, "INCONCLUSIVE") || has(ran.out, "LIVENESS");
+    const bool is_slow = has(ran.out, "INCONCLUSIVE") || has(ran.out, "NO PROGRESS");
     if (!is_slow) break;
   }
   EXPECT_EQ(ran.code, 0);
