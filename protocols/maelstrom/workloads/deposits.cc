@@ -6,7 +6,6 @@
 #include <deque>
 
 #include "protocols/maelstrom/workloads/kind.h"
-#include "sim/core/join.h"
 
 namespace seedbed::maelstrom {
 namespace {
@@ -84,11 +83,13 @@ Calls adding_up_to(const Calls& suspects, int64_t difference) {
   return {};
 }
 
-// "seq=1 and seq=4".
-std::string names_of(const Calls& deposits) {
-  std::vector<std::string> names;
-  for (const Call* deposit : deposits) names.push_back("seq=" + excerpt(deposit->request["seq"]));
-  return join_with(names, " and ");
+std::string name_of(const Call& deposit) { return "seq=" + excerpt(deposit.request["seq"]); }
+
+// "seq=4", or "3 deposits, such as seq=4". A report follows only the deposit that is named.
+std::string example_of(const Calls& deposits) {
+  const std::string name = name_of(*deposits.front());
+  return deposits.size() == 1 ? name
+                              : fmt::format("{} deposits, such as {}", deposits.size(), name);
 }
 
 Judge::Breach wrong_balance(const Observed& run, const Call& read, int64_t due,
@@ -134,16 +135,15 @@ Judge::Breach counted_twice(const Observed& run, const Call& read, int64_t due) 
   copies = adding_up_to(copies, balance_in(read) - due);
   if (copies.empty()) return breach;
   breach.message +=
-      fmt::format(". The difference equals {}, which arrived again", names_of(copies));
-  for (const Call* copy : copies) {
-    for (const Call* first : arrived.latest(read.client, copy->arrived.event, false)) {
-      if (first->request["seq"] != copy->request["seq"]) continue;
-      breach.facts.push_back(first->arrived);
-      breach.facts.back().text = "gets the deposit " + names_of({first});
-    }
-    breach.facts.push_back(copy->arrived);
-    breach.facts.back().text = fmt::format("gets the deposit {} again", names_of({copy}));
+      fmt::format(". The difference equals {}, which arrived again", example_of(copies));
+  const Call& copy = *copies.front();
+  for (const Call* first : arrived.latest(read.client, copy.arrived.event, false)) {
+    if (first->request["seq"] != copy.request["seq"]) continue;
+    breach.facts.push_back(first->arrived);
+    breach.facts.back().text = "gets the deposit " + name_of(*first);
   }
+  breach.facts.push_back(copy.arrived);
+  breach.facts.back().text = fmt::format("gets the deposit {} again", name_of(copy));
   return breach;
 }
 
@@ -168,10 +168,10 @@ void at_least_once(const Observed& run, Judge& judge) {
     Judge::Breach breach = wrong_balance(run, *read, least, "acknowledged deposits");
     const Calls lost = adding_up_to(acknowledged.latest(read->client, read->arrived.event, false),
                                     least - balance_in(*read));
-    if (!lost.empty()) breach.message += ". The difference equals " + names_of(lost);
-    for (const Call* deposit : lost) {
-      breach.facts.push_back(deposit->answered);
-      breach.facts.back().text = "acknowledges the deposit " + names_of({deposit});
+    if (!lost.empty()) {
+      breach.message += ". The difference equals " + example_of(lost);
+      breach.facts.push_back(lost.front()->answered);
+      breach.facts.back().text = "acknowledges the deposit " + name_of(*lost.front());
     }
     return judge.find(std::move(breach));
   }
