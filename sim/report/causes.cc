@@ -15,6 +15,7 @@
 #include "sim/report/fault_spans.h"
 #include "sim/report/logs/exchanges.h"
 #include "sim/report/scene.h"
+#include "sim/report/screen.h"
 #include "sim/report/sections.h"
 #include "sim/run/plan/subject.h"
 
@@ -49,7 +50,7 @@ std::string party_name(const ReportInput& input, NodeId node) {
   return is_single && has_table_of_facts(input) ? plain(input.parts[id]) : node_name(input, node);
 }
 
-CauseRow row_of_span(const ReportInput& input, const FaultSpan& span) {
+CauseRow row_of_span(const ReportInput& input, const FaultSpan& span, const std::string& who) {
   std::string text = fault_text(span) + ' ';
   for (uint32_t id = 1; id <= input.servers; ++id) {
     const std::string name = ' ' + node_name(input, NodeId{id});
@@ -60,18 +61,20 @@ CauseRow row_of_span(const ReportInput& input, const FaultSpan& span) {
   text += span.end == nullptr ? " not over yet" : " until " + seconds_text(span.end->time);
   return {span.begin->time,
           span.begin->index,
-          has_table_of_facts(input) ? "fault" : "",
+          who,
           text,
           "",
           span.begin->name,
           span.end == nullptr ? kNever : span.end->time};
 }
 
-CauseRows fault_rows(const ReportInput& input, EventIndex until) {
+// `label` stands before each fault that has a duration, where other rows name their node.
+CauseRows fault_rows(const ReportInput& input, const std::string& label) {
   constexpr std::string_view kLossPrefix = "(the ";
+  const EventIndex until = end_of_story(input);
   CauseRows rows;
   for (const FaultSpan& span : fault_spans(input.events, until))
-    rows.push_back(row_of_span(input, span));
+    rows.push_back(row_of_span(input, span, label));
   Time end{};
   for (const StoredEvent& event : input.events) {
     const auto add = [&](std::string_view kind, std::string_view text) {
@@ -281,7 +284,7 @@ void write_steps(Page& page, const ReportInput& input, const CheckResult& findin
                  const ReportStyle& style) {
   std::vector<Fact> steps = finding.facts;
   if (!style.details) keep_telling_steps(steps, input, finding);
-  CauseRows rows = fault_rows(input, end_of_story(input));
+  CauseRows rows = fault_rows(input, "fault");
   size_t columns = 0;
   for (const Fact& step : steps) {
     rows.push_back({step.time, step.event,
@@ -317,22 +320,20 @@ std::vector<std::string> frequent_faults(const RunResult& result) {
   return tally_entries(tally);
 }
 
-}  // namespace
+struct CauseTable {
+  bool lists_facts = false;  // otherwise a diagram follows
+  size_t max_faults = 0;
+  bool details = false;
+};
 
-bool has_table_of_facts(const ReportInput& input) {
-  return subject_of(input.protocol).has_own_io || input.events.empty();
-}
-
-void write_causes(Page& page, const ReportInput& input, const ReportStyle& style) {
+void write_table(Page& page, const ReportInput& input, const CauseTable& table, const Ink& ink) {
   const CheckResult* finding = deciding_check(input.result);
   const bool has_facts = finding != nullptr && !finding->facts.empty();
-  if (has_facts && !input.requests.empty() && !finding->contrast.keys.empty())
-    return write_steps(page, input, *finding, style);
-  const size_t limit = style.details ? kMaxDetailedFaultRows : kMaxFaultRows;
-  CauseRows rows = fault_rows(input, end_of_story(input));
+  const size_t limit = table.max_faults;
+  CauseRows rows = fault_rows(input, table.lists_facts ? "fault" : "");
   const bool lists_script = has_short_script(input) || input.events.empty();
   std::vector<std::string> others =
-      lists_script ? scripted_faults(input, style.details) : frequent_faults(input.result);
+      lists_script ? scripted_faults(input, table.details) : frequent_faults(input.result);
   const auto count_faults = [&] {
     return rows.size() - std::ranges::count(rows, "loss", &CauseRow::kind);
   };
@@ -340,16 +341,15 @@ void write_causes(Page& page, const ReportInput& input, const ReportStyle& style
   const bool needs_no_fault = rows.empty() && others.empty();
   keep_nearest_faults(rows, has_facts ? finding->facts.front().time : kStart, limit);
   const size_t hidden = faults - count_faults();
-  if (has_table_of_facts(input) && has_facts) {
-    const CauseRows facts = fact_rows(input, *finding, style.details);
+  if (table.lists_facts && has_facts) {
+    const CauseRows facts = fact_rows(input, *finding, table.details);
     rows.insert(rows.end(), facts.begin(), facts.end());
   }
   if (needs_no_fault && rows.empty() && input.result.verdict == Verdict::kInconclusive) return;
   page.blank();
   if (!needs_no_fault || !rows.empty())
-    page.line("  " +
-              Ink(style.colour).bold(has_table_of_facts(input) ? "What led to it" : "Faults"));
-  write_cause_rows(page, std::move(rows), style.details);
+    page.line("  " + ink.bold(table.lists_facts ? "What led to it" : "Faults"));
+  write_cause_rows(page, std::move(rows), table.details);
   if (lists_script) {
     for (size_t i = 0; i < std::min(others.size(), limit); ++i) page.paragraph(4, others[i]);
     if (others.size() > limit) page.line(fmt::format("    and {} more", others.size() - limit));
@@ -364,10 +364,38 @@ void write_causes(Page& page, const ReportInput& input, const ReportStyle& style
   } else if (hidden > 0) {
     page.line(fmt::format("    and {} before the failure", count_text(hidden, "more fault")));
   }
-  if (style.details && input.schedule.size() > 1 && !input.passes_without.empty())
+  if (table.details && input.schedule.size() > 1 && !input.passes_without.empty())
     page.hanging("    It does not happen without: ", schedule_text(input.passes_without));
   if (needs_no_fault && input.result.verdict != Verdict::kInconclusive)
     page.line("  No fault was needed.");
+}
+
+}  // namespace
+
+bool has_table_of_facts(const ReportInput& input) {
+  return subject_of(input.protocol).has_own_io || input.events.empty();
+}
+
+void write_causes(Page& page, const ReportInput& input, const ReportStyle& style) {
+  const CheckResult* finding = deciding_check(input.result);
+  const bool has_facts = finding != nullptr && !finding->facts.empty();
+  if (has_facts && !input.requests.empty() && !finding->contrast.keys.empty())
+    return write_steps(page, input, *finding, style);
+  write_table(page, input,
+              {.lists_facts = has_table_of_facts(input),
+               .max_faults = style.details ? kMaxDetailedFaultRows : kMaxFaultRows,
+               .details = style.details},
+              Ink(style.colour));
+}
+
+std::string short_table_of_facts(const ReportInput& input, const ReportStyle& style,
+                                 size_t height) {
+  for (size_t faults = kMaxFaultRows;; --faults) {
+    Page page;
+    write_table(page, input, {.lists_facts = true, .max_faults = faults}, Ink(style.colour));
+    std::string text = page.take();
+    if (faults == 1 || height_of(text) <= height) return text;
+  }
 }
 
 }  // namespace seedbed

@@ -11,4 +11,8 @@ bool has_table_of_facts(const ReportInput& input);
 // With `style.details`, the table has more faults, and one row for each HTTP operation.
 void write_causes(Page& page, const ReportInput& input, const ReportStyle& style);
 
+// Stands in for the faults and a diagram that has no room. It lists as many faults as fit `height`
+// lines, but at least one, and all facts.
+std::string short_table_of_facts(const ReportInput& input, const ReportStyle& style, size_t height);
+
 }  // namespace seedbed

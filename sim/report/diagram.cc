@@ -107,10 +107,12 @@ class Drawing {
 
  private:
   // An arrow or a crash is drawn, while the fact says more than a node's own caption.
-  static bool shows_more_than_fact(const SceneRow& row) {
+  bool shows_more_than_fact(const SceneRow& row) const {
     using enum EventKind;
-    return row.event != nullptr &&
-           EventKinds(kSend, kReceive, kDrop, kCrash, kStart).contains(row.event->kind);
+    const EventKinds drawn = style_.draws_messages_of_facts || row.drop != nullptr
+                                 ? EventKinds(kSend, kReceive, kDrop, kCrash, kStart)
+                                 : EventKinds(kDrop, kCrash, kStart);
+    return row.event != nullptr && drawn.contains(row.event->kind);
   }
 
   void write_facts(const SceneRow& row, std::vector<std::string>* lines) const {

@@ -24,6 +24,7 @@ struct DiagramStyle {
   std::vector<std::string> parts;  // what nodes are there for, by id: a second heading
   Duration notable_delay{};        // of a message that took less, no second time is given
   std::vector<Fact> facts = {};  // of the scene, to be written out; without them, rows get numbers
+  bool draws_messages_of_facts = true;  // otherwise only those that were dropped
 };
 
 // Lines of at most report_width() characters, without their ends: a heading, the rows, and if

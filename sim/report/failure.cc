@@ -3,10 +3,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <sstream>
 
 #include "sim/core/join.h"
-#include "sim/history/printable.h"
 #include "sim/report/answers.h"
 #include "sim/report/causes.h"
 #include "sim/report/component_focus.h"
@@ -15,6 +13,7 @@
 #include "sim/report/logs/key_traffic.h"
 #include "sim/report/logs/node_logs.h"
 #include "sim/report/origin/stopped_work.h"
+#include "sim/report/screen.h"
 #include "sim/report/sections.h"
 #include "sim/report/waits.h"
 #include "sim/run/plan/subject.h"
@@ -27,15 +26,6 @@ constexpr size_t kMaxWaits = 3;  // of a server, and without details also the nu
 // The rows of a diagram beside its facts.
 constexpr size_t kBriefRows = 11;
 constexpr size_t kDetailedRows = 24;
-
-// Counts a line that is too wide as the terminal shows it.
-size_t height_of(const std::string& text) {
-  size_t height = 0;
-  std::istringstream lines(text);
-  for (std::string line; std::getline(lines, line);)
-    height += 1 + (std::max<size_t>(display_width(line), 1) - 1) / report_width();
-  return height;
-}
 
 // Empty if the word of the verdict says it all.
 std::string meaning_of_verdict(const ReportInput& input) {
@@ -96,7 +86,8 @@ void write_stopped_work(Page& page, const ReportInput& input, const ReportStyle&
   if (style.details || !work || work->continuations.empty()) write_waits(page, input, style);
 }
 
-std::string diagram_text(const ReportInput& input, const ReportStyle& style, size_t rows) {
+std::string diagram_text(const ReportInput& input, const ReportStyle& style, size_t rows,
+                         bool draws_messages_of_facts = true) {
   FailureStory story = failure_story(input, rows, style.details);
   if (!style.details) story.scene.hidden = 0;
   const auto lines = draw(story.scene, input.events, input.node_names,
@@ -104,20 +95,34 @@ std::string diagram_text(const ReportInput& input, const ReportStyle& style, siz
                            .colour = style.colour,
                            .parts = input.parts,
                            .notable_delay = subject_of(input.protocol).notable_delay,
-                           .facts = story.facts});
+                           .facts = story.facts,
+                           .draws_messages_of_facts = draws_messages_of_facts});
   if (lines.empty()) return "";
   return fmt::format("\n  {}{}\n{}\n", Ink(style.colour).bold("What led to it"),
                      story.facts.empty() ? "" : " (>> marks what the check saw)",
                      join_with(lines, "\n"));
 }
 
-// The diagram with the most rows that fits. Its facts stay in any case.
+// The diagram with the most rows that fits. Its facts stay in any case, if need be without arrows.
 std::string fitting_diagram(const ReportInput& input, const ReportStyle& style, size_t height) {
   for (size_t rows = kBriefRows;;) {
     std::string text = diagram_text(input, style, rows);
-    if (rows == 1 || height_of(text) <= height) return text;
+    if (height_of(text) <= height) return text;
+    if (rows == 1) return diagram_text(input, style, rows, /*draws_messages_of_facts=*/false);
     rows -= std::clamp<size_t>((height_of(text) - height) / 2, 1, rows - 1);
   }
+}
+
+// The faults and a diagram. If even its facts alone take too much room, one table has both.
+std::string fitting_causes(const ReportInput& input, const ReportStyle& style, size_t height) {
+  Page page;
+  write_causes(page, input, style);
+  std::string text = page.take();
+  text += fitting_diagram(input, style, height - std::min(height, height_of(text)));
+  const CheckResult* check = deciding_check(input.result);
+  if (height_of(text) <= height || check == nullptr || check->facts.empty()) return text;
+  const std::string table = short_table_of_facts(input, style, height);
+  return height_of(table) < height_of(text) ? table : text;
 }
 
 void write_evidence(Page& page, const ReportInput& input, const ReportStyle& style) {
@@ -199,14 +204,16 @@ std::string render_brief(const ReportInput& whole, size_t lines, const ReportSty
   Page page;
   page.append(answers_text(input, style.details, whole.small == nullptr ? nullptr : &whole));
   write_stopped_work(page, input, style);
-  write_causes(page, input, style);
-  if (style.details) write_evidence(page, input, style);
-  std::string text = page.take();
   const std::string caveats = caveats_text(whole, style.details);
-  if (style.details || has_table_of_facts(input) || input.result.verdict == Verdict::kInconclusive)
-    return text + caveats;
-  return text + fitting_diagram(input, style, lines - std::min(lines, height_of(text + caveats))) +
-         caveats;
+  if (style.details || has_table_of_facts(input) ||
+      input.result.verdict == Verdict::kInconclusive) {
+    write_causes(page, input, style);
+    if (style.details) write_evidence(page, input, style);
+    return page.take() + caveats;
+  }
+  const std::string answers = page.take();
+  const size_t height = lines - std::min(lines, height_of(answers + caveats));
+  return answers + fitting_causes(input, style, height) + caveats;
 }
 
 std::string render_failure(const ReportInput& input, const ReportStyle& style) {
