@@ -7,6 +7,7 @@ import {
   repack,
   seedbed,
   selectedEvent,
+  testInFull,
   textOf,
   visitViews,
   withPage,
@@ -61,7 +62,7 @@ test("100,000 messages are drawn with few calls of the canvas", async (t) => {
   });
 });
 
-test("a million events leave the failure's causal past and the last events", async () => {
+testInFull("a million events leave the failure's causal past and the last events", async () => {
   const settings = ["workload.kind=register", "workload.operations=18000", "faults.end_ms=300000"];
   const run = ["run", "raft/crashes", "--seed", "1", "--mutant", "raft.b01-commit-old-term"];
   const result = JSON.parse(

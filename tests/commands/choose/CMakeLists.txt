@@ -1,6 +1,2 @@
-if(NOT SEEDBED_SLOW_TESTS)
-  return()
-endif()
-seedbed_test(choose DEPENDS seedbed::cli test_shell LABELS slow
+seedbed_test(choose DEPENDS seedbed::cli test_shell RUNS seedbed LABELS slow
   FULL Choose.TheCommandOfEachFigure* Choose.RunsShowWhat*)
-add_dependencies(choose_test seedbed)

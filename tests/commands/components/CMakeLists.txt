@@ -1,1 +1,1 @@
-seedbed_test(components DEPENDS seedbed::registry seedbed::explore seedbed::report)
+seedbed_test(components DEPENDS seedbed::registry seedbed::explore seedbed::report LABELS slow)

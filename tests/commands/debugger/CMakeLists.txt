@@ -1,5 +1,1 @@
-if(NOT SEEDBED_SLOW_TESTS)
-  return()
-endif()
-seedbed_test(debugger DEPENDS seedbed::guest test_shell LABELS slow)
-add_dependencies(debugger_test seedbed)
+seedbed_test(debugger DEPENDS seedbed::guest test_shell RUNS seedbed LABELS slow)

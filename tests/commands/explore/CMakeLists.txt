@@ -1,1 +1,1 @@
-seedbed_test(explore DEPENDS seedbed::explore test_kv)
+seedbed_test(explore DEPENDS seedbed::explore test_kv LABELS slow)

@@ -1,2 +1,1 @@
-seedbed_test(explorers DEPENDS seedbed::registry seedbed::explore
-  SLOW Explorers.FindNothingInCorrectCode Explorers.EveryWholeTrial*)
+seedbed_test(explorers DEPENDS seedbed::registry seedbed::explore LABELS slow)

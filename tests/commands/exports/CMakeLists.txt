@@ -1,5 +1,1 @@
-if(NOT SEEDBED_SLOW_TESTS)
-  return()
-endif()
-seedbed_test(exports DEPENDS seedbed::formats seedbed::report test_shell LABELS slow)
-add_dependencies(exports_test seedbed)
+seedbed_test(exports DEPENDS seedbed::formats seedbed::report test_shell RUNS seedbed LABELS slow)

@@ -5,7 +5,7 @@ function(integration_test name tests)
 endfunction()
 
 integration_test(OneReport reports_test.Reports.test_a_bug_in_several_scenarios_points_at_each)
-integration_test(Reports reports_test LABELS slow)
+integration_test(Reports reports_test LABELS slow full)
 integration_test(OneJob ci_test.GitHub.test_a_bug_is_found_fixed_and_caught_when_it_returns
   LABELS slow)
 integration_test(GitHub ci_test.GitHub LABELS slow full)

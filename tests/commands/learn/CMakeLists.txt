@@ -1,10 +1,6 @@
 # The tests use the command as a learner does. solutions/ is data: `learn` builds it.
-if(NOT SEEDBED_SLOW_TESTS)
-  return()
-endif()
-seedbed_test(learn DEPENDS seedbed::cli test_shell LABELS slow
+seedbed_test(learn DEPENDS seedbed::cli test_shell RUNS seedbed LABELS slow
   FULL */Solutions.EveryOtherMistake*
     */Languages.*/cpp */Languages.*/java */Languages.*/javascript */Languages.*/rust
     */Languages.*/go */Solutions.*/*_cc */Solutions.*/raft_py Teaching.EachSubmissionOfAClass*
     Teaching.VerifyNamesSolutions* Teaching.VerifyTakes*)
-add_dependencies(learn_test seedbed)

@@ -1,1 +1,1 @@
-seedbed_test(check DEPENDS seedbed::check)
+seedbed_test(check DEPENDS seedbed::check SLOW Objects/LinearPools.*)

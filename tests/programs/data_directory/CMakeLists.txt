@@ -6,6 +6,6 @@ seedbed_python_suites(DataDirectory data_directory_test.py
   FULL Sqlite Redis Postgres)
 seedbed_python_suites(DataDirectory losses_test.py
   QUICK Tears Reports
-  SLOW GroupCommit FileSystems Space Errors Eviction Panics
-  FULL RealImages)
+  SLOW Space Errors Eviction Panics
+  FULL GroupCommit FileSystems RealImages)
 seedbed_python_suites(DataDirectory image_cache_test.py SLOW ImageCache)

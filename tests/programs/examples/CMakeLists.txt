@@ -10,6 +10,6 @@ seedbed_python_suites(ExampleDatabases databases_test.py
   SLOW Redis Postgres Sqlite
   FULL MariaDB)
 seedbed_python_suites(ExampleSearch search_test.py
-  SLOW Stock Theatre.test_times Theatre.test_further Theatre.test_a_stand_in Shop.test_the_last
-  FULL Shop.test_all)
+  SLOW Stock Theatre
+  FULL Shop Theatre.test_a_stand_in)
 seedbed_test(examples DEPENDS seedbed::examples)

@@ -25,9 +25,9 @@ seedbed_python_suites(Exec runners_test.py
   FULL PytestSuite PytestPlugins NodeSuite MavenSuite)
 seedbed_python_suites(Exec together_test.py
   QUICK CTestSuite.test_tests_meet
-  SLOW GoTogether PytestTogether CTestSuite NodeTogether
-  FULL GoogleTestTogether NodeTogether.test_jest NodeTogether.test_vitest NodeTogether.test_yarn
-    RustTogether JavaTogether)
+  SLOW PytestTogether CTestSuite NodeTogether
+  FULL GoTogether GoogleTestTogether NodeTogether.test_jest NodeTogether.test_vitest
+    NodeTogether.test_yarn RustTogether JavaTogether)
 seedbed_python_suites(Exec relapse_test.py SLOW Relapses GoRelapses PytestRelapses)
 seedbed_python_suites(Exec work_test.py
   QUICK WaitsForSockets Work.test_a_sleeping_thread

@@ -3,7 +3,7 @@ seedbed_python_suites(KeptTests regress_test.py
   QUICK Workflow.test_paths_are_relative
   SLOW Workflow Scenarios Places NoPass Bugs.test_a_retry Bugs.test_a_write_that_is_acknowledged
   FULL Bugs)
-seedbed_python_suites(KeptTests store_test.py SLOW Store)
+seedbed_python_suites(KeptTests store_test.py FULL Store)
 seedbed_python_suites(PresentCode present_code_test.py
   SLOW Kinds.test_a_reproducer_gets Inputs Searches Suites
   FULL Kinds)

@@ -1,2 +1,1 @@
-seedbed_test(maelstrom DEPENDS seedbed::maelstrom test_shell SLOW Checks.RandomReplies*)
-add_dependencies(maelstrom_test seedbed)
+seedbed_test(maelstrom DEPENDS seedbed::maelstrom test_shell RUNS seedbed LABELS slow)

@@ -1,1 +1,1 @@
-seedbed_test(request_files DEPENDS seedbed::driver seedbed::examples seedbed::servers z)
+seedbed_test(request_files DEPENDS seedbed::driver seedbed::examples seedbed::servers z LABELS slow)

@@ -1,6 +1,5 @@
-seedbed_test(servers DEPENDS seedbed::servers seedbed::explore
-  SLOW Snapshots.Run* Snapshots.ServeVariantsWithout* Snapshots.SkipALong* ThreadHolds.*
-  FULL Snapshots.RunJava Snapshots.RunRedis ThreadHolds.*InJava)
+seedbed_test(servers DEPENDS seedbed::servers seedbed::explore LABELS slow
+  FULL Snapshots.RunGo Snapshots.RunJava Snapshots.RunRedis ThreadHolds.*InGo ThreadHolds.*InJava)
 
 seedbed_python_suites(Snapshots shared_start_test.py
   QUICK SharedStart.test_the_first_ordinary_run

@@ -5,18 +5,23 @@ include_guard(GLOBAL)
 # A timeout only ends a test that hangs, so it is far above what a busy machine needs.
 set(seedbed_seconds_until_hung 1800)
 
-# seedbed_test(NAME DEPENDS targets... [LABELS labels...] [SLOW filters...] [FULL filters...]):
+# seedbed_test(NAME DEPENDS targets... [RUNS programs...] [LABELS labels...] [SLOW filters...]
+#              [FULL filters...]):
 # every .cc and .proto of the folder and its parts, in one binary. Its tests are called
 # NAME:Suite.Test. Those that a filter names (as --gtest_filter takes them) get the label `full` or
 # else `slow`, and the others get LABELS. If all are slow, the binary needs SEEDBED_SLOW_TESTS.
+# RUNS names the programs that the tests start, which are built with them.
 function(seedbed_test name)
-  cmake_parse_arguments(ARG "" "" "DEPENDS;LABELS;SLOW;FULL" ${ARGN})
+  cmake_parse_arguments(ARG "" "" "DEPENDS;RUNS;LABELS;SLOW;FULL" ${ARGN})
   if(slow IN_LIST ARG_LABELS AND NOT SEEDBED_SLOW_TESTS)
     return()
   endif()
   seedbed_files(sources *.cc)
   seedbed_files(protos *.proto)
   add_executable(${name}_test ${sources})
+  if(ARG_RUNS)
+    add_dependencies(${name}_test ${ARG_RUNS})
+  endif()
   seedbed_combine_tests(${name}_test ${sources})
   seedbed_protobuf(${name}_test ${protos})
   target_link_libraries(${name}_test PRIVATE ${ARG_DEPENDS}
