@@ -68,7 +68,7 @@ CauseRow row_of_span(const ReportInput& input, const FaultSpan& span, const std:
           span.end == nullptr ? kNever : span.end->time};
 }
 
-// `label` stands before each fault that has a duration, where other rows name their node.
+// `label` fills the node column in the rows of faults that have a duration.
 CauseRows fault_rows(const ReportInput& input, const std::string& label) {
   constexpr std::string_view kLossPrefix = "(the ";
   const EventIndex until = end_of_story(input);

@@ -11,8 +11,8 @@ bool has_table_of_facts(const ReportInput& input);
 // With `style.details`, the table has more faults, and one row for each HTTP operation.
 void write_causes(Page& page, const ReportInput& input, const ReportStyle& style);
 
-// Stands in for the faults and a diagram that has no room. It lists as many faults as fit `height`
-// lines, but at least one, and all facts.
+// Returns one table of facts and faults, for a report whose diagram is too tall. The table has all
+// facts. It has as many faults as fit in `height` lines, and at least one.
 std::string short_table_of_facts(const ReportInput& input, const ReportStyle& style, size_t height);
 
 }  // namespace seedbed
