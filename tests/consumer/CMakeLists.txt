@@ -40,7 +40,7 @@ consumer_test(CompilesTheExamplesOfTheSecondRelease LABELS slow full
 consumer_test(BuildsAgainstTheInstalledPackage LABELS slow
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/installed ${prefix} ${place}/installed ${programs}
   PROPERTIES FIXTURES_REQUIRED installed_package)
-consumer_test(FindsTheBugOfTheProtocolTemplate LABELS slow
+consumer_test(FindsTheBugOfTheProtocolTemplate LABELS slow full
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/template ${prefix} ${place}/template
   PROPERTIES FIXTURES_REQUIRED installed_package)
 consumer_test(BuildsFurtherProjectsAgainstTheInstalledPackage LABELS slow full

@@ -112,7 +112,7 @@ test("a crashed leader is replaced, and the saved run equals the played one", ()
     });
   }));
 
-test("faults of nodes and links are added, ended, removed and undone", () =>
+testInFull("faults of nodes and links are added, ended, removed and undone", () =>
   withPlay(SHORT_RAFT, async (page) => {
     await goToTime(page, SECOND);
     await perform(page, { kind: "pause", node: "n1" });
@@ -142,7 +142,7 @@ test("faults of nodes and links are added, ended, removed and undone", () =>
     assert.equal(await statusOf(page, "n5"), "down");
   }));
 
-test("dropping or delaying a message rewinds to its sending", () =>
+testInFull("dropping or delaying a message rewinds to its sending", () =>
   withPlay(SHORT_RAFT, async (page) => {
     await goToTime(page, SECOND);
     const event = await page.getAttribute("[data-send]:has-text('arrived')", "data-send");
@@ -156,7 +156,7 @@ test("dropping or delaying a message rewinds to its sending", () =>
     await expectSameHashOnReplay(page);
   }));
 
-test("the keyboard alone moves through a run and injects faults", () =>
+testInFull("the keyboard alone moves through a run and injects faults", () =>
   withPlay(SHORT_RAFT, async (page) => {
     await press(page, "2");
     assert.match(await textOf(page, "main"), /No check has failed so far/);
@@ -200,7 +200,7 @@ test("a failure stops the run and opens its report, unless the planted bug is of
     assert.equal(await viewOf(page), "Verdict");
   }));
 
-test("a stall, a refusal, a slow request and a lost server are explained", () =>
+testInFull("a stall, a refusal, a slow request and a lost server are explained", () =>
   withPlay(SHORT_RAFT, async (page, server) => {
     await goToTime(page, SECOND / 2);
     for (const node of ["n1", "n2", "n3"]) await perform(page, { kind: "crash", node });
@@ -226,7 +226,7 @@ test("a stall, a refusal, a slow request and a lost server are explained", () =>
     assert.equal(await statusOf(page, "n1"), "up");
   }));
 
-test("an action shows before the run is judged, and is taken back if it is refused", () =>
+testInFull("an action shows before the run is judged, and is taken back if it is refused", () =>
   withPlay(SHORT_RAFT, async (page) => {
     await goToTime(page, SECOND);
     let release;
@@ -247,7 +247,7 @@ test("an action shows before the run is judged, and is taken back if it is refus
     await expectSameHashOnReplay(page);
   }));
 
-test("after a quiet start, the user fires a timer, sends a request and sees its answer", () =>
+testInFull("after a quiet start, the user fires a timer, sends a request and sees its answer", () =>
   withPlay([...SHORT_RAFT, "--quiet-start"], async (page) => {
     await goToTime(page, SECOND / 20);
     const share = async () =>
@@ -267,7 +267,7 @@ test("after a quiet start, the user fires a timer, sends a request and sees its 
     await expectSameHashOnReplay(page);
   }));
 
-test("the clicks of the guide's section Drive it yourself have their effects", () =>
+testInFull("the clicks of the guide's section Drive it yourself have their effects", () =>
   withPlay(["raft/calm", "--quiet-start"], driveItYourself));
 
 test("a tour keeps its step over a reload, and goes on with a puzzle", () =>

@@ -8,6 +8,7 @@ import {
   read,
   seedbed,
   selectedEvent,
+  testInFull,
   textOf,
   visitViews,
   withPage,
@@ -88,7 +89,7 @@ test("stepping to an event shows the state that each node had there", async () =
   }
 });
 
-test("a write is unsynced from its completion until it is durable", async () => {
+testInFull("a write is unsynced from its completion until it is durable", async () => {
   const durable = traceEvents().findLast((event) => event.kind === "durable" && event.node === 2);
   await withPage("b01.html", `#view=state&detail=all&event=${durable.event - 1}`, async (page) => {
     const unsynced = '[data-slot^="n2 "][data-slot$=" unsynced"] .value';
@@ -114,7 +115,7 @@ test("a link leads to a message, with its payload and its cause", async () => {
   });
 });
 
-test("filters leave the events of a node, a type or a key", async () => {
+testInFull("filters leave the events of a node, a type or a key", async () => {
   const events = traceEvents();
   const landmarks = ["start", "crash", "fault_begin", "fault_end", "heal", "end"];
   const count = (keeps) =>
@@ -169,7 +170,7 @@ test("check and replay of a trace give the page of the run", () => {
   }
 });
 
-test("a scenario with components can be filtered by component", async () => {
+testInFull("a scenario with components can be filtered by component", async () => {
   seedbed(0, "run", "components/two_groups", "--seed", "1", "--html", "two.html");
   await withPage("two.html", "#detail=all&component=right&view=diagram", async (page) => {
     await page.keyboard.press("End");

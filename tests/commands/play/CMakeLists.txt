@@ -4,5 +4,7 @@ seedbed_python_suites(Play actions_test.py
   SLOW Actions Openings
   FULL Systems Students)
 seedbed_python_suites(Play server_test.py QUICK Access SLOW Limits)
-seedbed_python_suites(Play puzzles_test.py QUICK Listing SLOW Solutions FULL Odds)
+seedbed_python_suites(Play puzzles_test.py
+  QUICK Listing
+  FULL Odds Solutions)
 seedbed_python_suites(Play tours_test.py QUICK Files SLOW Steps Balances)

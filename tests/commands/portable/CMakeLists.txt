@@ -3,9 +3,7 @@ seedbed_python_suites(Portable replay_test.py
   QUICK Causes SetUp Inside.test_a_command_sees
   SLOW Inside Rebuilds Closed Processor Leftovers
   FULL RepeatCommands)
-seedbed_python_suites(Portable kinds_test.py
-  SLOW Kinds
-  FULL Kinds.test_go_test Kinds.test_pytest Kinds.test_store)
+seedbed_python_suites(Portable kinds_test.py FULL Kinds)
 seedbed_python_suites(Portable bundles_test.py
   QUICK Bundles.test_a_file_without_content
   SLOW Bundles BadBundles BundlesOfServers
@@ -16,6 +14,6 @@ seedbed_python_suites(Portable secrets_test.py
   FULL PublishedFiles.test_bundles_are)
 seedbed_python_suites(Portable gate_test.py
   QUICK Sources.test_a_trace_keeps
-  SLOW Sources EveryFile)
-seedbed_python_suites(Portable full_disk_test.py
-  SLOW FullDisk)
+  SLOW Sources
+  FULL EveryFile)
+seedbed_python_suites(Portable full_disk_test.py FULL FullDisk)

@@ -1,3 +1,4 @@
 seedbed_test(scenarios DEPENDS seedbed::registry seedbed::explore
-  SLOW All/Scenarios.AreJudgedAlikeFromTheirTraces* All/Assumptions.* All/SabotagedScenario.*
-    CrashPoints.* EveryProtocol/RecordedOptions.* Progress.AFollower*)
+  SLOW All/Scenarios.AreJudgedAlikeFromTheirTraces* All/SabotagedScenario.* CrashPoints.*
+    EveryProtocol/RecordedOptions.* Progress.AFollower*
+  FULL All/Assumptions.*)

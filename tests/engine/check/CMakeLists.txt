@@ -1,1 +1,1 @@
-seedbed_test(check DEPENDS seedbed::check SLOW Objects/LinearPools.*)
+seedbed_test(check DEPENDS seedbed::check FULL Objects/LinearPools.*)

@@ -3,8 +3,8 @@ seedbed_test(compose DEPENDS seedbed::compose seedbed::driver seedbed::servers)
 # Compose files through the command line. A suite exits with 77 if it can run none of its tests.
 seedbed_python_suites(Compose compose_test.py
   QUICK Reading Refusals Runs SharedMounts
-  SLOW Images Runs.test_a_crash_loop
-  FULL Runs.test_a_service_that_does_not_recover Images.test_a_scenario_gets_postgres)
+  SLOW Runs.test_a_crash_loop
+  FULL Runs.test_a_service_that_does_not_recover Images)
 seedbed_python_suites(ComposeApplications applications_test.py
   QUICK Containers.test_a_container_ends Dockerfiles.test_the_steps
     OutsideWorld.test_a_stand_in_gives

@@ -2,8 +2,8 @@
 # installed exits with 77.
 seedbed_python_suites(DataDirectory data_directory_test.py
   QUICK Syncs.test_an_option
-  SLOW Syncs DirectIo Calls Crashes Faults Images CrashPoints
-  FULL Sqlite Redis Postgres)
+  SLOW Syncs Calls Faults Images CrashPoints
+  FULL Sqlite Redis Postgres Crashes DirectIo)
 seedbed_python_suites(DataDirectory losses_test.py
   QUICK Tears Reports
   SLOW Space Errors Eviction Panics

@@ -2,11 +2,12 @@
 # where the supervisor cannot run.
 seedbed_python_suites(Gaps gaps_test.py
   QUICK Work.test_transactions
-  SLOW Work Faults OutsideData DataPaths AfterSetup Roles
-  FULL Work.test_a_scenario_without_a_check AfterSetup.test_every_explorer)
+  SLOW Faults OutsideData DataPaths AfterSetup Roles
+  FULL AfterSetup.test_every_explorer Work)
 seedbed_python_suites(Controls controls_test.py
   QUICK Rollback.test_a_sound_test
-  SLOW Rollback Mistakes Claims Doubts Calm Stores)
+  SLOW Rollback Doubts Calm Stores
+  FULL Mistakes Claims)
 
 # Faults that cannot strike, and checks that cannot fail.
 seedbed_python_suites(Futile futile_test.py

@@ -3,11 +3,11 @@ seedbed_test(libraries DEPENDS test_shell RUNS seedbed LABELS slow
   FULL */Projects.*/cpp */Projects.*/java* */Projects.*/rust Packages.*
     */Records.*/cpp */Records.*/rust
     GoTest.AFunctionIsAClientOfEtcd GoTest.AKeptReproducer* GoTest.EachWayToFail*
-    GoTest.RolesOfRealServers*)
+    GoTest.RolesOfRealServers* GoTest.AHuntThatShowsTooLittle*)
 
 # All six libraries with real servers. A suite whose language is not installed exits with 77.
 seedbed_python_suites(LibrariesWithServers servers_test.py
   QUICK Python.test_a_server_records
-  SLOW Python PythonStyles
-  FULL Go JavaScript Java Rust Cpp
+  SLOW PythonStyles
+  FULL Go JavaScript Java Rust Cpp Python
   ENVIRONMENT CARGO_TARGET_DIR=${PROJECT_BINARY_DIR}/cargo)

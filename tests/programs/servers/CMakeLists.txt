@@ -3,7 +3,7 @@ seedbed_test(servers DEPENDS seedbed::servers seedbed::explore LABELS slow
 
 seedbed_python_suites(Snapshots shared_start_test.py
   QUICK SharedStart.test_the_first_ordinary_run
-  SLOW SharedStart)
+  FULL SharedStart)
 seedbed_python_suites(Snapshots stall_share_test.py FULL StallShare)
 seedbed_python_suites(CheapRuns cheap_runs_test.py
   QUICK Sleeps Templates.test_a_restart_skips EarlyFinalTurns.test_they_begin
@@ -18,8 +18,8 @@ seedbed_python_suites(ApplicationFaults application_faults_test.py
   FULL Example)
 seedbed_python_suites(RealServers members_test.py
   QUICK Members.test_a_compose_file FirstStart.test_only_what
-  SLOW Members Files FirstStart
-  FULL Files.test_a_reproducer_keeps)
+  SLOW FirstStart
+  FULL Files Members)
 # The ready scenarios of Redis, through the command line. Without Redis the suite exits with 77.
 seedbed_python_suites(RealServers redis_test.py
   SLOW Redis.test_a_unix_socket Redis.test_a_primary_and_a_replica

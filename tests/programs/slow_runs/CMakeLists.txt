@@ -1,4 +1,5 @@
 # `shrink` and `explain` on runs of programs, through the command line.
 seedbed_python_suites(SlowRuns slow_runs_test.py
   QUICK Shrinking.test_seven_runs
-  SLOW Shrinking Limits)
+  SLOW Shrinking
+  FULL Limits)

@@ -7,6 +7,6 @@ seedbed_python_suites(Stores stores_test.py
 # The kit for servers.
 seedbed_python_suites(ServerKit server_kit_test.py
   QUICK Loading.test_own_fields_win PlantedBugs.test_a_bank
-  SLOW Loading FinalReads Adapters Workloads.test_a_cas PlantedBugs
-  FULL BurstsAndOperators Workloads CorrectServers Templates)
+  SLOW Adapters Workloads.test_a_cas
+  FULL BurstsAndOperators Workloads CorrectServers Templates FinalReads PlantedBugs Loading)
 seedbed_python_suites(AdapterLibraries adapter_libraries_test.py QUICK Python FULL Go Java)

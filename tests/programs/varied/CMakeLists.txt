@@ -2,5 +2,6 @@
 # supervisor cannot run.
 seedbed_python_suites(Varied varied_test.py
   QUICK Workloads.test_an_assignment
-  SLOW Workloads Settings
+  SLOW Settings
+  FULL Workloads
   ENVIRONMENT PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/programs/gaps)

@@ -1,6 +1,6 @@
 # The kinds of code. Each has a precompiled header and, in a release, a level of optimisation, since
-# GCC may refuse a header that was precompiled at another level. A missing include shows in the
-# preset clang-asan, which precompiles nothing.
+# GCC may refuse a header that was precompiled at another level. A missing include shows in
+# clang-tidy and in the stage aarch64 of tools/test, which use no precompiled header.
 #
 #   kernel    sim/run, the layers below it, parts that do not use it, and Raft
 #   protocol  code above sim/run in which runs spend their time

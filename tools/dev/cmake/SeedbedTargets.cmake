@@ -70,9 +70,9 @@ endif()
 # also get a target of their own. Otherwise they, and so all units of TARGET, would wait until the
 # libraries that TARGET links are complete.
 function(seedbed_generated_sources target)
-  cmake_path(GET ARGV1 STEM first)
-  add_custom_target(${target}_generate_${first} DEPENDS ${ARGN})
-  add_dependencies(${target} ${target}_generate_${first})
+  string(MD5 digest "${ARGN}")  # a target may have several calls
+  add_custom_target(${target}_generate_${digest} DEPENDS ${ARGN})
+  add_dependencies(${target} ${target}_generate_${digest})
   target_sources(${target} PRIVATE ${ARGN})
 endfunction()
 
