@@ -63,6 +63,18 @@ TEST_F(Checks, TransactionsAreHeldToTheLevelThatIsNamed) {
             "pass");
 }
 
+TEST_F(Checks, OneOfManyLostDepositsIsFollowed) {
+  // The node refuses reads until it has acknowledged, and forgotten, many deposits.
+  EXPECT_EQ(judged("deposits", R"py(deposit="log.append(r) or {}",
+    read="dict(balance=0) if len(log) > 20 else error(11)")py",
+                   "AtLeastOnce"),
+            "violation");
+  EXPECT_TRUE(has(said_by("AtLeastOnce"), " deposits, such as seq="));
+  const std::string report = run().out, fact = "acknowledges the deposit";
+  EXPECT_TRUE(has(report, fact));
+  EXPECT_EQ(report.find(fact), report.rfind(fact)) << report;
+}
+
 TEST_F(Checks, SilenceIsNoPass) {
   EXPECT_EQ(judged("echo", "echo='None'", "Progress"), "liveness");
   EXPECT_EQ(judged("pn-counter", "add='{}', read='error(11)'", "AllAnswer"), "liveness");
