@@ -36,7 +36,7 @@ function(seedbed_kind kind)
   target_compile_features(${name} PRIVATE cxx_std_20)
   target_precompile_headers(${name} PRIVATE ${ARG_HEADERS})
   set_property(TARGET ${name} PROPERTY CXX_COMPILER_LAUNCHER
-    sh ${CMAKE_CURRENT_FUNCTION_LIST_DIR}/without_old_header ${CMAKE_CXX_COMPILER_LAUNCHER})
+    sh ${CMAKE_CURRENT_FUNCTION_LIST_DIR}/precompile_header ${CMAKE_CXX_COMPILER_LAUNCHER})
 endfunction()
 
 # seedbed_compile_as(KIND targets...)

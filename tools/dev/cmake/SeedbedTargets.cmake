@@ -19,7 +19,7 @@ endif()
 if(PROJECT_IS_TOP_LEVEL AND CCACHE)
   # Objects are kept that were made with precompiled headers, and serve every clone on the machine.
   set(CMAKE_CXX_COMPILER_LAUNCHER
-    env CCACHE_SLOPPINESS=pch_defines,time_macros
+    env CCACHE_SLOPPINESS=pch_defines,time_macros CCACHE_PCH_EXTSUM=1
     CCACHE_BASEDIR=${PROJECT_SOURCE_DIR} CCACHE_NOHASHDIR=1 ${CCACHE})
 endif()
 if(PROJECT_IS_TOP_LEVEL)
@@ -70,9 +70,12 @@ endif()
 # also get a target of their own. Otherwise they, and so all units of TARGET, would wait until the
 # libraries that TARGET links are complete.
 function(seedbed_generated_sources target)
-  string(MD5 digest "${ARGN}")  # a target may have several calls
-  add_custom_target(${target}_generate_${digest} DEPENDS ${ARGN})
-  add_dependencies(${target} ${target}_generate_${digest})
+  set(number 1)  # a target may have several calls
+  while(TARGET ${target}_generate_${number})
+    math(EXPR number "${number} + 1")
+  endwhile()
+  add_custom_target(${target}_generate_${number} DEPENDS ${ARGN})
+  add_dependencies(${target} ${target}_generate_${number})
   target_sources(${target} PRIVATE ${ARGN})
 endfunction()
 
