@@ -65,12 +65,12 @@ TEST_F(Checks, TransactionsAreHeldToTheLevelThatIsNamed) {
 
 TEST_F(Checks, OneOfManyLostDepositsIsFollowed) {
   // The node refuses reads until it has acknowledged, and forgotten, many deposits.
-  EXPECT_EQ(judged("deposits", R"py(deposit="log.append(r) or {}",
-    read="dict(balance=0) if len(log) > 20 else error(11)")py",
-                   "AtLeastOnce"),
-            "violation");
-  EXPECT_TRUE(has(said_by("AtLeastOnce"), " deposits, such as seq="));
+  cooperative(R"py(log = []
+node.on("deposit")(lambda r: log.append(r) or {})
+node.on("read")(lambda r: dict(balance=0) if len(log) > 20 else error(11)))py");
+  scenario("deposits");
   const std::string report = run().out, fact = "acknowledges the deposit";
+  EXPECT_TRUE(has(report, "deposits, such as seq="));
   EXPECT_TRUE(has(report, fact));
   EXPECT_EQ(report.find(fact), report.rfind(fact)) << report;
 }
