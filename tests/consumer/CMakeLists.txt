@@ -18,7 +18,7 @@ consumer_test(FindsThePackageOfEveryLaterRelease
   COMMAND ${CMAKE_COMMAND} -DPACKAGE=${prefix}/${CMAKE_INSTALL_LIBDIR}/cmake/seedbed
     -DPLACE=${place}/versions -P ${CMAKE_CURRENT_SOURCE_DIR}/versions.cmake
   PROPERTIES FIXTURES_REQUIRED installed_package)
-consumer_test(IncludesHeadersByTheirEarlierPaths LABELS slow
+consumer_test(IncludesHeadersByTheirEarlierPaths LABELS slow full
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/headers ${CMAKE_CXX_COMPILER} ${prefix}
     ${PROJECT_SOURCE_DIR}/tests/released/headers.txt
     ${PROJECT_SOURCE_DIR}/tests/released/headers-3b3874d2.txt

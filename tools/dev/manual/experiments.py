@@ -29,6 +29,7 @@ def link_experiments(app: Sphinx, page: str, source: list[str]) -> None:
         source[0] = EXPERIMENT.sub(link, ONLY_WITH_PLAY.sub(r"\1", source[0]))
 
 
-def setup(app: Sphinx) -> None:
+def setup(app: Sphinx) -> dict[str, bool]:
     app.add_config_value("has_play", default=False, rebuild="env")
     app.connect("source-read", link_experiments)
+    return {"parallel_read_safe": True}

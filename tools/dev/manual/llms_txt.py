@@ -31,5 +31,6 @@ def write_index(app: Sphinx, error: Exception | None) -> None:
     (app.outdir / "llms.txt").write_text("\n".join(lines) + "\n", encoding="utf-8")
 
 
-def setup(app: Sphinx) -> None:
+def setup(app: Sphinx) -> dict[str, bool]:
     app.connect("build-finished", write_index)
+    return {"parallel_read_safe": True}

@@ -54,6 +54,7 @@ def write_start_page(app: Sphinx, error: Exception | None) -> None:
         shutil.copy(app.outdir / f"{app.config.root_doc}.html", app.outdir / "index.html")
 
 
-def setup(app: Sphinx) -> None:
+def setup(app: Sphinx) -> dict[str, bool]:
     app.connect("source-read", append_toctrees)
     app.connect("build-finished", write_start_page)
+    return {"parallel_read_safe": True}

@@ -100,6 +100,8 @@ class SourceLinks:
                 link.replace_self(nodes.inline("", "", *label))
 
 
-def setup(app: Sphinx) -> None:
+def setup(app: Sphinx) -> dict[str, bool]:
     # The priority puts this before Sphinx's collector, which would offer the files as downloads.
     app.connect("doctree-read", SourceLinks(app).rewrite_links, priority=100)
+    # Two processes may publish one file, and then write the same bytes.
+    return {"parallel_read_safe": True}

@@ -9,6 +9,8 @@ from suite.results import Outcome, Results
 from suite.tree import ROOT
 
 JOBS = int(os.environ.get("SEEDBED_JOBS") or len(os.sched_getaffinity(0)))
+# Tests wait for a tenth of their time, so one more job keeps the processors busy.
+TEST_JOBS = JOBS if os.environ.get("SEEDBED_JOBS") else JOBS + 1
 
 
 class BrokenReleaseError(Exception):

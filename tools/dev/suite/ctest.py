@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from xml.etree import ElementTree
 
-from suite.builds import JOBS, folder_of
+from suite.builds import TEST_JOBS, folder_of
 from suite.cases import REPORT_VARIABLE, read_cases
 from suite.costs import read_costs
 from suite.results import Outcome, Results
@@ -68,9 +68,9 @@ def start_ctest(folder: Path, numbers: list[int], report: Path,
     selection = folder / "selected_tests.txt"
     selection.write_text(",".join(map(str, [0, 0, 0, *numbers])) + "\n")
     return subprocess.Popen(
-        ["ctest", "-j", str(JOBS), "-I", selection, "--no-tests=error", "--output-on-failure",
-         "--output-junit", report, "--test-output-size-failed", BYTES_OF_OUTPUT,
-         "--test-output-truncation", "head"],
+        ["ctest", "-j", str(TEST_JOBS), "-I", selection, "--no-tests=error",
+         "--output-on-failure", "--output-junit", report,
+         "--test-output-size-failed", BYTES_OF_OUTPUT, "--test-output-truncation", "head"],
         cwd=folder, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
         text=True, errors="replace", env={**os.environ, "SEEDBED_PROCESSOR_TIME": str(times)})
 

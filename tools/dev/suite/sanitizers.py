@@ -87,7 +87,10 @@ def run_under_both_sanitizers(is_full: bool, results: Results) -> bool:
     results.say("runs", f"under sanitizers: {', '.join(linked)}")
     targets = ["planted_mistake", "determinism_runner", "timed_test",
                *(f"tests/{folder}/all" for folder in SANITIZED_TESTS)]
-    if (builds.configure(preset, {"SEEDBED_PROTOCOLS": ";".join(linked)}, results)
+    # The tables of source lines take a fifth of the build, and only add to a report's call stacks.
+    settings = {"SEEDBED_PROTOCOLS": ";".join(linked),
+                "CMAKE_CXX_FLAGS_DEBUG": "-O0 -g1" if is_full else "-O0"}
+    if (builds.configure(preset, settings, results)
             and builds.build_without_warnings(preset, targets, results)):
         expect_planted_report(preset, "read", results)
         expect_planted_report(preset, "overflow", results)
