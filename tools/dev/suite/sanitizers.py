@@ -87,7 +87,7 @@ def run_under_both_sanitizers(is_full: bool, results: Results) -> bool:
     results.say("runs", f"under sanitizers: {', '.join(linked)}")
     targets = ["planted_mistake", "determinism_runner", "timed_test",
                *(f"tests/{folder}/all" for folder in SANITIZED_TESTS)]
-    # The tables of source lines take a fifth of the build, and only add to a report's call stacks.
+    # The tables of source lines take an eighth of the build, and only add to reports' call stacks.
     settings = {"SEEDBED_PROTOCOLS": ";".join(linked),
                 "CMAKE_CXX_FLAGS_DEBUG": "-O0 -g1" if is_full else "-O0"}
     if (builds.configure(preset, settings, results)
