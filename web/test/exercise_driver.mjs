@@ -30,11 +30,23 @@ export async function typeProgram(page, text) {
 
 export const button = (page, name) => page.getByRole("button", { name, exact: true });
 
+/** Runs in the page. Marks `element` as soon as its text changes. */
+function markOnChange(element) {
+  delete element.dataset.changed;
+  const observer = new MutationObserver(() => {
+    element.dataset.changed = "";
+    observer.disconnect();
+  });
+  observer.observe(element, { characterData: true, childList: true, subtree: true });
+}
+
 /** Presses Grade, or Test beside one `part`. Returns the points that each part then shows. */
 export async function grade(page, part) {
   await button(page, "Results").click();
+  // Grade reads Stop while the grading runs, which may be too short for the driver to see.
+  await button(page, "Grade").evaluate(markOnChange);
   await button(page, part ? `Test only ${part}` : "Grade").click();
-  await button(page, "Stop").waitFor();
+  await page.waitForSelector("button[data-changed]");
   await button(page, "Grade").waitFor({ timeout: HOUR_MS });
   return page.$$eval(".points tbody tr", (rows) =>
     Object.fromEntries(rows.map(({ cells }) => [cells[0].innerText, parseInt(cells[2].innerText)])),
