@@ -28,6 +28,7 @@ const fs::path kFilesBda2e7a5 = kHere / "files-bda2e7a5";
 const fs::path kFiles9763bd3c = kHere / "files-9763bd3c";
 const fs::path kFiles1b806b82 = kHere / "files-1b806b82";
 const fs::path kFiles097c50d8 = kHere / "files-097c50d8";
+const fs::path kFilesE5757960 = kHere / "files-e5757960";
 constexpr std::string_view kReadme = "README.txt";
 
 // The folders of files, one for each release that left some.
@@ -335,6 +336,31 @@ TEST(SuitesOf097c50d8, AreJudgedAsTheirReadmeSays) {
 
 TEST(FilesOf097c50d8, AReplayStillHasEveryFieldOfItsJson) {
   expect_every_field(kFiles097c50d8 / "exec", kReplayOfCounter, "replay.json");
+}
+
+TEST(FilesOfe5757960, AreJudgedAsTheirReadmeSays) {
+  const std::vector<std::pair<std::string, Documented>> commands{
+      {"builtin", {"seedbed replay vote.repro", 1, {"VIOLATION", "\n  VoteDurable: "}}},
+      {"builtin", {"seedbed check vote.seedtrace", 1, {"VIOLATION", "VoteDurable"}}},
+      {"history", {"seedbed check stale.edn", 1, {"VIOLATION"}}},
+      {"history", {"seedbed check --verify stale.cert", 0, {"PASS"}}},
+      {"costs", {"seedbed compare --check-costs costs.json", 0, {"PASS"}}},
+      {"requests", {"seedbed replay visits.repro", 1, {"", "VIOLATION", "Overlap"}}},
+      {"requests", {"seedbed regress .", 1, {"", "visits.repro  is back"}}},
+      {"requests", {"seedbed check visits.seedtrace", 1, {"VIOLATION", "Overlap"}}},
+      {"requests", {"seedbed merge hunt.sqlite", 1, {"", "FOUND"}}},
+      {"suite", {"seedbed exec --replay found/disturbed.repro", 1, {"", "starts empty"}}},
+      {"function", {"cc -g -o move move.c", 0, {""}}},
+      {"function", {"seedbed replay move.repro", 1, {"", "VIOLATION", "\n  ProgramRuns: "}}},
+      {"function", {"seedbed regress .", 1, {"", "move.repro  is back"}}}};
+  expect_all_rows_among(commands, kFilesE5757960);
+  const bool has_node = fs::exists("/usr/bin/node");  // which the suite's reproducer names
+  for (auto [folder, then] : commands) {
+    if (folder == "function") then.command = "cc -g -o move move.c && " + then.command;
+    if (folder != "suite" || has_node) expect_as_documented(then, kFilesE5757960 / folder);
+  }
+  expect_as_documented({"seedbed list findings --store hunt.sqlite", 0, {"", "Overlap", "merge"}},
+                       kFilesE5757960 / "requests");
 }
 
 TEST(Told, IsReadWithItsExitStatus) {
