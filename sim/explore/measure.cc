@@ -1,5 +1,7 @@
 #include "sim/explore/measure.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <memory>
 #include <numeric>
@@ -232,6 +234,9 @@ class SpanFollower final : public EventSink {
 void count(const RunResult& result, Measures& measures) {
   ++measures.verdicts[static_cast<size_t>(result.verdict)];
   measures.first_seeds.try_emplace(result.verdict, result.seed);
+  if (result.verdict == Verdict::kInconclusive && is_resource_limit(result.run_end) &&
+      measures.cut_off.empty())
+    measures.cut_off = fmt::format("seed {}: {}", result.seed, result.reason);
   for (const auto& [probe, times] : result.probes) measures.probes[probe] += times;
   for (const CheckResult& check : result.checks) {
     ++measures.checked[check.name];

@@ -115,6 +115,8 @@ void AnomalyCounter::add(Entry entry) {
   const size_t prefix = function.rfind(kComponentSeparator) + 1;  // 0 if there is none
   std::vector<Entry>& entries = keys_[{function.substr(0, prefix), entry.operation.key}];
   function.erase(0, prefix);
+  // Another operation only makes its key one that cannot be judged, and its values may be large.
+  if (function != kGet && function != kPut) entry = {};
   entries.push_back(std::move(entry));
 }
 

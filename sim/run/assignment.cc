@@ -22,7 +22,6 @@ namespace {
 
 using google::protobuf::FieldDescriptor;
 using google::protobuf::Message;
-using google::protobuf::TextFormat;
 
 // One step of a field path: "dose[1]", or "dose[crash]" for the first of that fault.
 struct PathStep {
@@ -55,6 +54,8 @@ const FieldDescriptor& field_of(const Message& message, const PathStep& step) {
     throw ConfigError(unknown_name("field", step.name, field_paths(*message.GetDescriptor()),
                                    "see docs/reference/scenarios.md"));
   }
+  if (!field->is_repeated() && (step.index >= 0 || !step.fault.empty()))
+    throw ConfigError(fmt::format("'{}' is no list, so it takes no index", step.name));
   return *field;
 }
 
@@ -85,6 +86,13 @@ Message* role_named(run::Scenario& data, const std::string& name) {
   throw ConfigError(unknown_name("role", name, names, "see the scenario"));
 }
 
+void require_element(const Message& message, const FieldDescriptor& list, const PathStep& step) {
+  const int size = message.GetReflection()->FieldSize(message, &list);
+  if (step.index >= 0 && step.index < size) return;
+  throw ConfigError(
+      fmt::format("'{}' needs an index below {}, as in {}[0]", step.name, size, step.name));
+}
+
 Message* descend(Message& message, const PathStep& step) {
   const FieldDescriptor& field = field_of(message, step);
   if (field.cpp_type() != FieldDescriptor::CPPTYPE_MESSAGE) {
@@ -95,10 +103,7 @@ Message* descend(Message& message, const PathStep& step) {
   if (!step.fault.empty() && field.message_type() == run::Role::descriptor())
     return role_named(dynamic_cast<run::Scenario&>(message), step.fault);
   if (!step.fault.empty()) return of_fault(message, field, step.fault);
-  if (step.index < 0 || step.index >= reflection->FieldSize(message, &field)) {
-    throw ConfigError(fmt::format("'{}' needs an index below {}, as in {}[0]", step.name,
-                                  reflection->FieldSize(message, &field), step.name));
-  }
+  require_element(message, field, step);
   return reflection->MutableRepeatedMessage(&message, &field, step.index);
 }
 
@@ -136,12 +141,12 @@ void assign_value(Message& message, const PathStep& step, const std::string& val
     range.set_max(*max);
     return;
   }
-  reflection->ClearField(&message, &field);
+  const bool is_element = step.index >= 0 || !step.fault.empty();
+  is_element ? require_element(message, field, step) : reflection->ClearField(&message, &field);
   const std::string quoted =
       field.cpp_type() == FieldDescriptor::CPPTYPE_STRING ? quoted_text(value) : value;
   FirstError error(step.name);
-  TextFormat::Parser parser;
-  parser.RecordErrorsTo(&error);
+  TextParser parser(error);
   if (!parser.ParseFieldValueFromString(quoted, &field, &message)) {
     if (field.enum_type() != nullptr) {
       throw ConfigError(fmt::format("{}={}: expected one of {}", step.name, value,
@@ -150,6 +155,11 @@ void assign_value(Message& message, const PathStep& step, const std::string& val
     throw ConfigError(fmt::format("{}={}: not a value of that field's type ({})", step.name, value,
                                   field.type_name()));
   }
+  if (!is_element) return;
+  // The parser has appended the value.
+  reflection->SwapElements(&message, &field, step.index,
+                           reflection->FieldSize(message, &field) - 1);
+  reflection->RemoveLast(&message, &field);
 }
 
 // Of "component[left]" or "component[0]".

@@ -10,6 +10,7 @@
 #include "sim/run/scenario.pb.h"
 #include "sim/run/text/options_text.h"
 #include "sim/run/text/text_blocks.h"
+#include "sim/run/text_error.h"
 
 namespace seedbed {
 
@@ -27,7 +28,8 @@ TextPosition position_of_field(std::string_view text, std::string_view field) {
   take_component_option_fields(expanded);
   run::Scenario scenario;
   TextFormat::ParseInfoTree places;
-  TextFormat::Parser parser;
+  FirstError ignored("");
+  TextParser parser(ignored);
   parser.WriteLocationsTo(&places);
   TextFormat::ParseLocation found(0, 0);
   if (parser.ParseFromString(expanded, &scenario)) {

@@ -79,7 +79,16 @@ std::optional<RunResult> Runner::rehearse(const Scenario& resolved, uint64_t see
   build_message_tables(connection::Segment());
   build_message_tables(world::StateReport());
   build_message_tables(world::MigrationReport());
-  return run_on_heap(resolved, seed, {});
+  const GlobalsWatch watch(resolved);
+  auto simulation = std::make_unique<Simulation>(resolved, seed, stacks_, std::vector<EventSink*>(),
+                                                 nullptr, false);
+  simulation->limit_heap();
+  simulation->execute();
+  RunResult result;
+  simulation->report(result);
+  end_run_on_heap(std::move(simulation), resolved, stacks_, result);
+  if (result.run_end == RunEnd::kMemoryLimit) return {};
+  return result;
 }
 
 RunResult Runner::run(const Scenario& scenario, uint64_t seed, const RunOptions& options) {

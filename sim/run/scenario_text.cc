@@ -100,8 +100,7 @@ void require_no_mistakes(const ProtocolSpec& protocol, std::string_view place) {
 void parse_message(const std::string& text, std::string_view written, std::string_view place,
                    Message& message, TextFormat::ParseInfoTree* places = nullptr) {
   FirstError error(place);
-  TextFormat::Parser parser;
-  parser.RecordErrorsTo(&error);
+  TextParser parser(error);
   parser.WriteLocationsTo(places);
   if (parser.ParseFromString(text, &message)) return;
   const std::string unclosed = unclosed_brace(written, place);

@@ -22,6 +22,7 @@
 #include "sim/run/gaps/gaps.h"
 #include "sim/run/gaps/test_evidence.h"
 #include "sim/run/native/failed_code.h"
+#include "sim/run/native/run_memory.h"
 #include "sim/run/plan/fault_bounds.h"
 #include "sim/run/plan/fault_mix.h"
 #include "sim/run/plan/final_reads.h"
@@ -409,6 +410,11 @@ void Simulation::end_with(std::string_view check, Time time) {
                                   [&](const auto& checker) { return checker->name() == check; });
   const Checker* const checker = found == checkers_.end() ? nullptr : found->get();
   enough_ = std::make_unique<SeenEnough>(scheduler_, checker, time);
+  scheduler_.stream().watch(*enough_);
+}
+
+void Simulation::limit_heap() {
+  enough_ = bound_on_heap(scheduler_, arena_options_of(scenario_).limit);
   scheduler_.stream().watch(*enough_);
 }
 

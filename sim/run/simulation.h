@@ -45,6 +45,9 @@ class Simulation {
   // Ends the run once that check is broken, or at that time. Call it before execute().
   void end_with(std::string_view check, Time time);
 
+  // Internal. For a run outside of the arena: see bound_on_heap(). Call it before execute().
+  void limit_heap();
+
   // Runs to the end. Call once.
   void execute();
 

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 #include <google/protobuf/io/tokenizer.h>
 #include <google/protobuf/stubs/common.h>
+#include <google/protobuf/text_format.h>
 
 #include <string>
 #include <string_view>
@@ -33,6 +34,16 @@ class FirstError final : public google::protobuf::io::ErrorCollector {
 
  private:
   std::string_view place_;
+};
+
+// A parser for users' texts. Protobuf's own has no limit on nesting, and overflows its stack.
+class TextParser final : public google::protobuf::TextFormat::Parser {
+ public:
+  explicit TextParser(FirstError& error) {
+    constexpr int kMaxDepth = 100;
+    RecordErrorsTo(&error);
+    SetRecursionLimit(kMaxDepth);
+  }
 };
 
 }  // namespace seedbed

@@ -118,6 +118,7 @@ void choose_verdict(RunResult& result) {
     result.verdict = Verdict::kInconclusive;
     result.reason = fmt::format("the run was cut off at its {}: {}", to_string(result.run_end),
                                 result.end_message);
+    if (result.run_end == RunEnd::kMemoryLimit) result.reason += " (limits.memory_mib)";
     return;
   }
   if (conclude(result, CheckStatus::kLiveness, Verdict::kLiveness)) return;

@@ -1,9 +1,12 @@
 #include "sim/run/native/run_memory.h"
 
+#include <sys/resource.h>
+
 #include <algorithm>
 
 #include "sim/core/arena/arena_scan.h"
 #include "sim/core/crash/crash_trap.h"
+#include "sim/core/guard.h"
 #include "sim/run/defaults.h"
 #include "sim/run/native/failed_code.h"
 #include "sim/run/native/globals.h"
@@ -25,7 +28,36 @@ void destroy(Simulation* simulation, RunResult& result) {
   result.diagnosis = diagnosis_of_failure(crash->end, {.frames = crash->frames}, "");
 }
 
+size_t peak_resident_bytes() {
+  const ChildDoor door;
+  rusage usage{};
+  getrusage(RUSAGE_SELF, &usage);
+  return static_cast<size_t>(usage.ru_maxrss) << 10;
+}
+
+class HeapBound final : public EventSink {
+ public:
+  HeapBound(Scheduler& scheduler, size_t bytes)
+      : scheduler_(scheduler), bound_(peak_resident_bytes() + bytes) {}
+
+  EventKinds interests() const override { return EventKinds(EventKind::kSend, EventKind::kInvoke); }
+  void on_event(const TraceEvent& /*event*/) override {
+    constexpr uint64_t kEventsPerLook = 256;
+    if (++events_ % kEventsPerLook != 0 || scheduler_.end() != RunEnd::kRunning) return;
+    if (peak_resident_bytes() > bound_) scheduler_.stop(RunEnd::kMemoryLimit);
+  }
+
+ private:
+  Scheduler& scheduler_;
+  size_t bound_;
+  uint64_t events_ = 0;
+};
+
 }  // namespace
+
+std::unique_ptr<EventSink> bound_on_heap(Scheduler& scheduler, size_t bytes) {
+  return std::make_unique<HeapBound>(scheduler, bytes);
+}
 
 bool may_change_globals(const Scenario& scenario) {
   const std::vector<ComponentSpec>& components = scenario.protocol->components;

@@ -17,6 +17,8 @@
 
 namespace seedbed {
 
+class EventSink;
+class Scheduler;
 class Simulation;
 
 // True if the scenario has a protocol in C++ that does not promise to leave globals alone.
@@ -35,6 +37,10 @@ class [[nodiscard]] GlobalsWatch {
 };
 
 ArenaOptions arena_options_of(const Scenario& scenario);
+
+// Stops the run once the peak memory of the process has grown by `bytes`. The moment depends on the
+// machine, so it serves only a rehearsal, whose result nobody sees.
+std::unique_ptr<EventSink> bound_on_heap(Scheduler& scheduler, size_t bytes);
 
 // Disposes of `simulation`, which was made in a RunArena::Inside scope. Call it outside. If
 // that crashes after a run that had not failed, `result` becomes that crash.

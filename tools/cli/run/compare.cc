@@ -45,6 +45,7 @@ int compare(const CompareArguments& arguments, const Context& context) {
                                                             .progress = show})});
   }
   if (context.terminal.moving_progress) fmt::print(stderr, "\r\x1b[K");
+  for (const Compared& one : all) warn_if_cut_off(one, context.program.name);
   if (arguments.json) {
     Json json = Json::array();
     for (const Compared& one : all) json.push_back(comparison_json(one));

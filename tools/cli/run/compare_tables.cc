@@ -104,6 +104,12 @@ std::string comparison_tables(const std::vector<Compared>& all) {
   return text;
 }
 
+void warn_if_cut_off(const Compared& compared, std::string_view program) {
+  if (!compared.measures.cut_off.empty())
+    fmt::print(stderr, "{}: warning: {}, {}\n", program, plain(compared.name),
+               compared.measures.cut_off);
+}
+
 Json comparison_json(const Compared& compared) {
   const Measures& measures = compared.measures;
   Json json{{"scenario", compared.name}, {"runs", measures.runs()}};

@@ -4,6 +4,7 @@
 #include <array>
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -37,6 +38,9 @@ std::string verdicts_text(const VerdictCounts& counts);
 
 // One table each for verdicts, operations and, if there are any, spans.
 std::string comparison_tables(const std::vector<Compared>& all);
+
+// Warns if a limit has ended one of its runs.
+void warn_if_cut_off(const Compared& compared, std::string_view program);
 
 Json comparison_json(const Compared& compared);
 
