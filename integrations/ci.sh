@@ -91,17 +91,15 @@ hunt() {
   run_with_reports hunt "${scenarios[@]}" "${options[@]}" --record "$results/found" --shrink --pages
 }
 
-# A bundle has the project's programs and the values of its variables. One that also has a known
-# secret is removed, because the results are published.
+# A bundle has the project's programs. `pack` writes none that would hold a known secret.
 pack_findings() {
   local file report
   for file in "$results"/found/*.repro; do
     [[ -f $file ]] || continue
-    report=$("$seedbed" pack "$file" --json 2>&1 </dev/null)
-    if [[ ${report//[[:space:]]/} == *'"held_secrets":[]'* ]]; then
+    if report=$("$seedbed" pack "$file" 2>&1 </dev/null); then
       echo "Packed ${file%.repro}.bundle"
     else
-      rm -f -- "${file%.repro}.bundle"
+      rm -f -- "${file%.repro}.bundle"  # it does not repeat the failure
       printf '%s has no bundle:\n%s\n' "$file" "$report"
     fi
   done | tee "$results/pack.txt"

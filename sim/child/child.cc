@@ -14,6 +14,7 @@
 #include "sim/child/host/program_inputs.h"
 #include "sim/child/host_limits.h"
 #include "sim/child/memory_limit.h"
+#include "sim/child/native/write_guard.h"
 #include "sim/child/node_programs.h"
 #include "sim/child/pending_timers.h"
 #include "sim/child/record_file.h"
@@ -61,8 +62,9 @@ Child::Child(ChildCommand command, const ChildLimits& limits)
   const ChildDoor door;
   try {
     records_ = std::make_unique<RecordFile>();
+    if (limits_.forbids_file_changes) guard_ = std::make_unique<WriteGuard>(records_->path());
     process_ = std::make_unique<Spawned>(
-        command_, fmt::format("{}={}", kRecordFileVariable, records_->path()));
+        command_, fmt::format("{}={}", kRecordFileVariable, records_->path()), guard_.get());
     threads_.emplace(process_->pid());
   } catch (const std::system_error& error) {
     note_host_error(error.code().value());
@@ -75,6 +77,7 @@ Child::Child(ChildCommand command, const ChildLimits& limits)
 Child::~Child() {
   const ChildDoor door;
   process_.reset();
+  guard_.reset();
   threads_.reset();
   records_.reset();
 }
@@ -175,14 +178,17 @@ std::vector<pid_t> Child::freeze() {
 }
 
 bool Child::exchange(std::chrono::nanoseconds most) {
-  std::array<pollfd, 3> ends{{{unwritten_.empty() ? -1 : process_->input(), POLLOUT, 0},
+  std::array<pollfd, 4> ends{{{unwritten_.empty() ? -1 : process_->input(), POLLOUT, 0},
                               {output_open_ ? process_->output() : -1, POLLIN, 0},
-                              {errors_open_ ? process_->errors() : -1, POLLIN, 0}}};
+                              {errors_open_ ? process_->errors() : -1, POLLIN, 0},
+                              {guard_ ? guard_->descriptor() : -1, POLLIN, 0}}};
   const timespec timeout{.tv_sec = most / 1s, .tv_nsec = (most % 1s).count()};
   const bool moved = ppoll(ends.data(), ends.size(), &timeout, nullptr) != 0;
   if (ends[0].revents != 0) write_input();
   if (ends[1].revents != 0) output_open_ = read_into(process_->output(), &output_);
   if (ends[2].revents != 0) errors_open_ = read_into(process_->errors(), &errors_);
+  if ((ends[3].revents & POLLIN) != 0 && guard_->holds_change()) throw ChildChangesFile();
+  if ((ends[3].revents & POLLHUP) != 0) guard_.reset();  // no process is left
   enforce_limits();
   return moved;
 }

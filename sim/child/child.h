@@ -32,6 +32,7 @@ class MemoryLimit;
 class RecordFile;
 class Spawned;
 class UsageClock;
+class WriteGuard;
 
 struct ChildLimits {
   // Multiplies `step` and `real_step` for the first step, in which the program starts.
@@ -44,6 +45,7 @@ struct ChildLimits {
   // See ChildStarved.
   std::chrono::milliseconds real_step =
       std::max<std::chrono::milliseconds>(30 * step, std::chrono::minutes(2));
+  bool forbids_file_changes = false;  // for a Child: see ChildChangesFile
 
   bool operator==(const ChildLimits&) const = default;
 };
@@ -69,6 +71,12 @@ class ChildNeverIdle : public ChildFailure {
 class ChildStarved : public ChildFailure {
  public:
   explicit ChildStarved(const std::string& what) : ChildFailure(what, Cause::kStarved) {}
+};
+
+// The program is about to change a file, although its limits forbid that. It cannot go on.
+class ChildChangesFile : public ChildFailure {
+ public:
+  ChildChangesFile() : ChildFailure("tried to change a file") {}
 };
 
 // The constructor, and every function that waits for the program, may throw ChildFailure.
@@ -126,6 +134,7 @@ class Child {
   ChildCommand command_;
   ChildLimits limits_;
   std::unique_ptr<RecordFile> records_;
+  std::unique_ptr<WriteGuard> guard_;  // null unless the limits ask for it
   std::unique_ptr<Spawned> process_;
   std::optional<Threads> threads_;
   std::string unwritten_;

@@ -87,13 +87,4 @@ std::optional<std::string> Forked::wait(std::optional<std::chrono::milliseconds>
   }
 }
 
-ShellResult run_shell_line(const std::string& line) {
-  std::FILE* const pipe = popen(line.c_str(), "r");
-  if (pipe == nullptr) throw std::system_error(errno, std::generic_category(), "sh");
-  ShellResult result;
-  for (int c = 0; (c = std::fgetc(pipe)) != EOF;) result.output += static_cast<char>(c);
-  result.succeeded = pclose(pipe) == 0;
-  return result;
-}
-
 }  // namespace seedbed

@@ -42,12 +42,4 @@ class Forked {
   std::string result_;
 };
 
-struct ShellResult {
-  bool succeeded = false;
-  std::string output;  // stdout
-};
-// Blocks. Runs `line` in sh, with the environment, stdin and stderr of this process, and without
-// limits. Throws std::system_error if the shell cannot be started.
-ShellResult run_shell_line(const std::string& line);
-
 }  // namespace seedbed

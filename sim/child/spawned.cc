@@ -2,7 +2,6 @@
 
 #include <fcntl.h>
 #include <fmt/format.h>
-#include <spawn.h>
 #include <sys/ioctl.h>
 #include <sys/resource.h>
 #include <sys/wait.h>
@@ -22,14 +21,10 @@
 
 #include "sim/child/host/host_view.h"
 #include "sim/child/host_limits.h"
+#include "sim/child/native/start.h"
 #include "sim/child/runtimes.h"
 #include "sim/child/secrets/secrets.h"
 #include "sim/child/variables.h"
-
-// Null with glibc 2.28, the oldest that a release runs with.
-// NOLINTNEXTLINE(readability-redundant-declaration)
-extern "C" [[gnu::weak]] int posix_spawn_file_actions_addchdir_np(posix_spawn_file_actions_t*,
-                                                                  const char*) noexcept;
 
 namespace seedbed {
 namespace {
@@ -50,14 +45,6 @@ std::vector<std::string> environment_of_children(const ChildCommand& command,
   std::vector<std::string> environment;
   for (const auto& [name, value] : variables) environment.push_back(name + "=" + revealed(value));
   return environment;
-}
-
-std::vector<char*> pointers_to(std::vector<std::string>& texts) {
-  std::vector<char*> pointers;
-  pointers.reserve(texts.size() + 1);
-  for (std::string& text : texts) pointers.push_back(text.data());
-  pointers.push_back(nullptr);
-  return pointers;
 }
 
 // The child is not reaped here, so its pid cannot be reused before the destructor runs.
@@ -82,7 +69,8 @@ Spawned::Pipe::~Pipe() {
   }
 }
 
-Spawned::Spawned(const ChildCommand& command, const std::string& variable) : parent_(getpid()) {
+Spawned::Spawned(const ChildCommand& command, const std::string& variable, const WriteGuard* guard)
+    : parent_(getpid()) {
   // Each child takes a few descriptors, and two for each of its threads.
   rlimit files{};
   getrlimit(RLIMIT_NOFILE, &files);
@@ -90,7 +78,7 @@ Spawned::Spawned(const ChildCommand& command, const std::string& variable) : par
   setrlimit(RLIMIT_NOFILE, &files);
   note_descriptor(lifeline_.write_end);
   kills_before_ = out_of_memory_kills();
-  start(command, variable);
+  start(command, variable, guard);
   const rlimit no_core{0, 0};
   prlimit(pid_, RLIMIT_CORE, &no_core, nullptr);
   // When our end closes, even by a crash, the kernel kills the child's whole process group.
@@ -103,37 +91,23 @@ Spawned::Spawned(const ChildCommand& command, const std::string& variable) : par
   for (const int ours : {input(), output(), errors()}) fcntl(ours, F_SETFL, O_NONBLOCK);
 }
 
-void Spawned::start(const ChildCommand& command, const std::string& variable) {
+void Spawned::start(const ChildCommand& command, const std::string& variable,
+                    const WriteGuard* guard) {
   std::vector<std::string> words = words_of(command);
   if (words.empty()) throw std::system_error(ENOENT, std::generic_category());
   for (std::string& word : words) word = revealed(word);
-  std::vector<std::string> environment = environment_of_children(command, variable);
   const std::string executable = find_on_path(
       words.front(), std::filesystem::current_path() / command.directory, command.environment);
-  // With glibc 2.28 the child inherits its directory, so this process enters it for a moment.
-  std::filesystem::path own_directory;
-  if (!command.directory.empty() && posix_spawn_file_actions_addchdir_np == nullptr) {
-    own_directory = std::filesystem::current_path();
-    std::filesystem::current_path(command.directory);
-  }
-  posix_spawn_file_actions_t files;
-  posix_spawn_file_actions_init(&files);
-  posix_spawn_file_actions_adddup2(&files, input_.read_end, STDIN_FILENO);
-  posix_spawn_file_actions_adddup2(&files, output_.write_end, STDOUT_FILENO);
-  posix_spawn_file_actions_adddup2(&files, errors_.write_end, STDERR_FILENO);
-  posix_spawn_file_actions_adddup2(&files, lifeline_.read_end, kLifelineDescriptor);
-  if (!command.directory.empty() && own_directory.empty()) {
-    posix_spawn_file_actions_addchdir_np(&files, command.directory.c_str());
-  }
-  posix_spawnattr_t attributes;
-  posix_spawnattr_init(&attributes);
-  posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETPGROUP);
-  const int error = posix_spawnp(&pid_, executable.c_str(), &files, &attributes,
-                                 pointers_to(words).data(), pointers_to(environment).data());
-  posix_spawnattr_destroy(&attributes);
-  posix_spawn_file_actions_destroy(&files);
-  if (!own_directory.empty()) std::filesystem::current_path(own_directory);
-  if (error != 0) throw std::system_error(error, std::generic_category());
+  pid_ = start_natively({.words = std::move(words),
+                         .executable = executable,
+                         .environment = environment_of_children(command, variable),
+                         .directory = command.directory,
+                         .descriptors = {{input_.read_end, STDIN_FILENO},
+                                         {output_.write_end, STDOUT_FILENO},
+                                         {errors_.write_end, STDERR_FILENO},
+                                         {lifeline_.read_end, kLifelineDescriptor}},
+                         .has_own_group = true,
+                         .guard = guard});
 }
 
 Spawned::~Spawned() {

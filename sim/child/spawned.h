@@ -12,10 +12,14 @@
 
 namespace seedbed {
 
+class WriteGuard;
+
 class Spawned {
  public:
-  // `variable`, if given, is added to the environment: "NAME=VALUE". Throws std::system_error.
-  explicit Spawned(const ChildCommand& command, const std::string& variable = "");
+  // `variable`, if given, is added to the environment: "NAME=VALUE". `guard` may be null. Throws
+  // std::system_error.
+  explicit Spawned(const ChildCommand& command, const std::string& variable = "",
+                   const WriteGuard* guard = nullptr);
   ~Spawned();
   Spawned(const Spawned&) = delete;
   Spawned& operator=(const Spawned&) = delete;
@@ -50,7 +54,7 @@ class Spawned {
     int write_end = -1;
   };
 
-  void start(const ChildCommand& command, const std::string& variable);
+  void start(const ChildCommand& command, const std::string& variable, const WriteGuard* guard);
 
   Pipe input_;  // we keep both ends, so that writing to a dead child raises no SIGPIPE
   Pipe output_;

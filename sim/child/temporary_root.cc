@@ -11,10 +11,13 @@
 
 #include <array>
 #include <csignal>
+#include <cstdlib>
 #include <cstring>
+#include <system_error>
 
 #include "sim/core/arena/arena.h"
 #include "sim/core/guard.h"
+#include "sim/core/host/shortage.h"
 
 namespace seedbed {
 namespace {
@@ -31,8 +34,9 @@ std::filesystem::path& root_of_worker() {
 }
 
 // Makes only system calls, so that a signal handler may call it. Follows no symbolic link.
-void remove_tree(int parent, const char* name) {
-  if (unlinkat(parent, name, 0) == 0) return;
+void remove_tree_at(int parent, const char* name) {
+  if (unlinkat(parent, name, 0) == 0 || errno != EISDIR) return;
+  fchmodat(parent, name, S_IRWXU, 0);
   const int folder = openat(parent, name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
   if (folder < 0) return;
   alignas(dirent64) std::array<char, 1024> entries{};
@@ -41,7 +45,7 @@ void remove_tree(int parent, const char* name) {
     for (int64_t at = 0; at < bytes;) {
       const auto* const entry = reinterpret_cast<const dirent64*>(entries.data() + at);
       if (std::strcmp(entry->d_name, ".") != 0 && std::strcmp(entry->d_name, "..") != 0)
-        remove_tree(folder, entry->d_name);
+        remove_tree_at(folder, entry->d_name);
       at += entry->d_reclen;
     }
   }
@@ -66,7 +70,29 @@ void replace_handlers(sighandler_t before, sighandler_t after) {
   }
 }
 
+std::filesystem::path make_folder_in(const std::filesystem::path& parent) {
+  std::string path = parent / "seedbed-exec-XXXXXX";
+  if (mkdtemp(path.data()) != nullptr) return path;
+  const int error = errno;
+  if (shortage_behind(error) == Shortage::kSpace)
+    throw HostExhausted(describe_shortage(Shortage::kSpace), Shortage::kSpace);
+  throw std::system_error(error, std::generic_category(), "cannot create " + path);
+}
+
 }  // namespace
+
+std::filesystem::path make_exec_folder() {
+  return make_folder_in(std::filesystem::temp_directory_path());
+}
+
+std::filesystem::path make_scratch_folder() {
+  std::error_code error;
+  const std::filesystem::path root = TemporaryRoot::path(error);
+  if (error) throw std::system_error(error, "cannot use TMPDIR");
+  return make_folder_in(root);
+}
+
+void remove_tree(const std::filesystem::path& path) { remove_tree_at(AT_FDCWD, path.c_str()); }
 
 TemporaryRoot::TemporaryRoot() {
   std::error_code error;
@@ -102,7 +128,7 @@ void TemporaryRoot::remove() noexcept {
   constexpr int kAttempts = 50;
   constexpr int kPauseMs = 10;
   for (int attempt = 0; attempt < kAttempts && getpid() == owner_of_root; ++attempt) {
-    remove_tree(AT_FDCWD, root_of_command.data());
+    remove_tree_at(AT_FDCWD, root_of_command.data());
     if (access(root_of_command.data(), F_OK) != 0) return;
     poll(nullptr, 0, kPauseMs);
   }

@@ -26,4 +26,14 @@ class TemporaryRoot {
   static void remove() noexcept;
 };
 
+// Creates a folder under TMPDIR that only this user can read. Throws std::system_error, or
+// HostExhausted on a full disk.
+std::filesystem::path make_exec_folder();
+// The same for a folder that ends with this command at the latest.
+std::filesystem::path make_scratch_folder();
+
+// Removes a file or a folder as far as possible, even one without permission to write. Follows no
+// symbolic link.
+void remove_tree(const std::filesystem::path& path);
+
 }  // namespace seedbed

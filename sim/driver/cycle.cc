@@ -60,8 +60,10 @@ CampaignResult Cycle::hunt(CampaignOptions options, bool shows_progress) {
   const std::unique_ptr<ProgressDisplay> progress = context_.make_display();
   options.interrupted = context_.interrupted;
   options.revision = context_.revision;
-  if (shows_progress)
-    options.progress = [&](const CampaignResult& so_far) { progress->show(so_far, options.time); };
+  options.progress = [&, own = options.progress](const CampaignResult& so_far) {
+    if (own) own(so_far);
+    if (shows_progress) progress->show(so_far, options.time);
+  };
   return run_campaign(options);
 }
 
@@ -83,7 +85,16 @@ ExampleSearches Cycle::search_all_examples(const CampaignOptions& options, const
     given.on_finding = [&](explore::ExampleFinding& found) {
       if (step.keep) found.set_file(step.keep(campaign_finding_of(found, i, given.seed)));
     };
-    if (options.store != nullptr) options.store->close();  // before the fork
+    if (options.store != nullptr) {
+      given.store = [&](const explore::ExampleSearch& so_far) {
+        try {
+          store_example_search(so_far, i, *options.store);
+        } catch (const StoreError&) {  // NOLINT(bugprone-empty-catch): store_searches() reports it
+        }
+        options.store->close();
+      };
+      options.store->close();  // before the fork
+    }
     const explore::ExampleSearch& search = searches[i] = search_examples(scenario, given, context_);
     const bool ends_hunt =
         !search.failure().empty() || (given.fail_fast && !search.finding().empty());
@@ -183,7 +194,7 @@ Shrunk Cycle::shrink(const Reproducer& whole, const ShrinkLimits& limits) {
   if (!limits.file.empty()) {
     options.better = [&](Reproducer best) {
       best.about = whole.about;
-      keep(best, limits.file);
+      write_reproducer(limits.file, best);
     };
   }
   if (has_trial(whole.scenario)) {
@@ -199,9 +210,11 @@ Shrunk Cycle::shrink(const Reproducer& whole, const ShrinkLimits& limits) {
   return shrunk;
 }
 
-void Cycle::keep(const Reproducer& reproducer, const std::filesystem::path& file) {
-  if (file.has_parent_path()) make_record_folder(file.parent_path().string());
-  write_reproducer(file.string(), reproducer);
+std::string Cycle::keep(const Reproducer& reproducer, const std::filesystem::path& wanted) {
+  if (wanted.has_parent_path()) make_record_folder(wanted.parent_path().string());
+  std::string path = place_for_reproducer(wanted, reproducer);
+  write_reproducer(path, reproducer);
+  return path;
 }
 
 }  // namespace seedbed

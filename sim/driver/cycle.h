@@ -80,8 +80,10 @@ class Cycle {
                        Comparison comparison);
   // If that fails, Shrunk::best is `whole`.
   Shrunk shrink(const Reproducer& whole, const ShrinkLimits& limits);
-  // Writes the file, and makes its folder. Throws std::runtime_error.
-  static void keep(const Reproducer& reproducer, const std::filesystem::path& file);
+  // Writes a file, and makes its folder. Returns its path, which is that of place_for_reproducer().
+  // Throws std::runtime_error.
+  [[nodiscard]] static std::string keep(const Reproducer& reproducer,
+                                        const std::filesystem::path& wanted);
 
   const DriverContext& context() const { return context_; }
   // For further runs of the caller, until the next hunt().

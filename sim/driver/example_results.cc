@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <filesystem>
 #include <set>
 #include <string>
 #include <tuple>
@@ -107,6 +108,27 @@ void count_trials_as_runs(explore::ExampleSearch& search, ScenarioTotals& totals
   result.planned += endings.total();
 }
 
+// A search is stored at each finding, and at its end.
+std::optional<explore::ExampleSearch> furthest_search_in(const std::set<std::string>& records) {
+  const auto rank = [](const explore::ExampleSearch& search) {
+    const auto without_file =
+        std::ranges::count(search.finding(), "", &explore::ExampleFinding::file);
+    return std::tuple(search.finding_size(), search.trials(), -without_file, search.core_ns());
+  };
+  const auto is_damaged = [](const explore::ExampleFinding& found) {
+    return found.report().verdict() >= kEndings;
+  };
+  std::optional<explore::ExampleSearch> best;
+  for (const std::string& bytes : records) {
+    explore::ControlRecord record;
+    if (!record.ParseFromString(bytes) || !record.has_examples() ||
+        std::ranges::any_of(record.examples().finding(), is_damaged))
+      continue;
+    if (!best || rank(record.examples()) > rank(*best)) best = record.examples();
+  }
+  return best;
+}
+
 }  // namespace
 
 CampaignFinding campaign_finding_of(const explore::ExampleFinding& found, size_t scenario,
@@ -177,7 +199,10 @@ std::string untried_examples(const explore::ExampleSearch& search) {
 }
 
 void store_example_search(explore::ExampleSearch search, size_t scenario, Store& store) {
-  for (explore::ExampleFinding& finding : *search.mutable_finding()) finding.clear_file();
+  for (explore::ExampleFinding& finding : *search.mutable_finding()) {
+    if (!finding.file().empty())
+      finding.set_file(std::filesystem::absolute(finding.file()).lexically_normal().string());
+  }
   search.clear_counted_runs();
   explore::ControlRecord record;
   record.set_control(explore::ControlRecord::EXAMPLES);
@@ -186,21 +211,26 @@ void store_example_search(explore::ExampleSearch search, size_t scenario, Store&
 }
 
 std::optional<explore::ExampleSearch> example_search_in(const Kept& kept) {
-  const auto rank = [](const explore::ExampleSearch& search) {
-    return std::tuple(search.finding_size(), search.trials());
-  };
-  const auto is_damaged = [](const explore::ExampleFinding& found) {
-    return found.report().verdict() >= kEndings;
-  };
-  std::optional<explore::ExampleSearch> best;
-  for (const std::string& bytes : kept.controls) {
-    explore::ControlRecord record;
-    if (!record.ParseFromString(bytes) || !record.has_examples() ||
-        std::ranges::any_of(record.examples().finding(), is_damaged))
-      continue;
-    if (!best || rank(record.examples()) > rank(*best)) best = record.examples();
+  std::optional<explore::ExampleSearch> search = furthest_search_in(kept.controls);
+  if (!search) return search;
+  // The files may be those of another machine.
+  for (explore::ExampleFinding& finding : *search->mutable_finding()) finding.clear_file();
+  return search;
+}
+
+std::vector<StoredFinding> read_example_findings(const std::string& store) {
+  std::vector<StoredFinding> findings;
+  for (const auto& [key, records] : read_control_records(store)) {
+    const std::optional<explore::ExampleSearch> search = furthest_search_in(records);
+    if (!search) continue;
+    for (const explore::ExampleFinding& found : search->finding()) {
+      findings.push_back({.scenario = key.scenario,
+                          .mutant = key.mutant,
+                          .revision = key.revision,
+                          .finding = campaign_finding_of(found, 0, search->seed())});
+    }
   }
-  return best;
+  return findings;
 }
 
 }  // namespace seedbed

@@ -35,5 +35,7 @@ std::string untried_examples(const explore::ExampleSearch& search);
 void store_example_search(explore::ExampleSearch search, size_t scenario, Store& store);
 // Of several searches, the one with the most findings, or else with the most trials.
 std::optional<explore::ExampleSearch> example_search_in(const Kept& kept);
+// The findings of all searches in a store, without a command. Throws as read_findings() does.
+std::vector<StoredFinding> read_example_findings(const std::string& store);
 
 }  // namespace seedbed

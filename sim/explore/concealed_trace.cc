@@ -10,6 +10,7 @@
 #include "sim/run/recheck.h"
 #include "sim/run/script.pb.h"
 #include "sim/trace/frame.h"
+#include "sim/trace/row.h"
 #include "sim/trace/trace.pb.h"
 
 namespace seedbed {
@@ -60,11 +61,30 @@ void conceal_header(trace::Header& header) {
   }
 }
 
+// Short secrets count only as whole words, so each event's bytes are searched alone. A row says how
+// many it has, unless it repeats the payload of its message's sender, and then it has none.
+void disguise_quotes(trace::Block& block) {
+  std::string& contents = *block.mutable_contents();
+  std::string_view rows = block.rows();
+  size_t at = 0;
+  for (Row row; take_row(&rows, &row);) {
+    for (const uint64_t size : {row.payload == 0 ? 0 : row.payload - 1, row.bytes_size}) {
+      if (size == 0 || size > contents.size() - at) continue;
+      contents.replace(at, size, disguised_quote(contents.substr(at, size)));
+      at += size;
+    }
+  }
+}
+
 std::string concealed_content(const Frame& frame) {
   std::string content(frame.content);
   if (trace::Header header; frame.type == FrameType::kHeader && header.ParseFromString(content)) {
     conceal_header(header);
     content = header.SerializeAsString();
+  }
+  if (trace::Block block; frame.type == FrameType::kBlock && block.ParseFromString(content)) {
+    disguise_quotes(block);
+    content = block.SerializeAsString();
   }
   // Lengths stay, so the rows of a block still describe its contents.
   return disguised(std::move(content));

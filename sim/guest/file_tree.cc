@@ -345,7 +345,10 @@ std::shared_ptr<Inode> FileTree::new_inode(mode_t mode, const Attributes& attrib
   inode->number = 2 * ++next_inode_;  // those of the host's files are odd
   inode->mode = mode;
   inode->attributes = attributes;
-  if (S_ISREG(mode)) inode->content = new_content();
+  if (S_ISREG(mode)) {
+    private_space_.add_file(inode);
+    inode->content = new_content();
+  }
   return inode;
 }
 
@@ -366,6 +369,8 @@ void FileTree::make_private(Location& file, bool keeps_content) {
   const bool copies = keeps_content && S_ISREG(file.mode);
   const std::string original = file.host_path();
   if (copies && access(original.c_str(), R_OK) != 0) throw CallError{note_host_error(errno)};
+  if (struct stat status{}; copies && stat(original.c_str(), &status) == 0)
+    private_space_.take(static_cast<uint64_t>(status.st_size));
   create(file, file.mode, attributes_on_host(file));
   file.packed = nullptr;
   file.packed_as.clear();

@@ -25,6 +25,7 @@
 #include "sim/guest/data/outside_data.h"
 #include "sim/guest/file_attributes.h"
 #include "sim/guest/files/lock_table.h"
+#include "sim/guest/files/private_space.h"
 
 namespace seedbed {
 struct ClosedEnvironment;
@@ -181,6 +182,7 @@ class FileTree {
   // True if the node has changed nothing.
   bool is_pristine() const { return next_inode_ == 0 && entries_.empty(); }
 
+  PrivateSpace& private_space() { return private_space_; }
   OutsideData& outside_data() { return outside_data_; }
   LockTable& locks_of(FileId file) {
     if (file.device == FileId::Device::kDisk && common_disk_ != nullptr)
@@ -251,6 +253,7 @@ class FileTree {
   std::map<std::string, std::weak_ptr<Inode>> copies_;  // by origin
   std::string folder_;  // holds the contents; empty until the first one is needed
   uint64_t next_inode_ = 0;
+  PrivateSpace private_space_;
   OutsideData outside_data_;
   LockTable locks_;
   std::shared_ptr<LockTable> shared_locks_;

@@ -37,6 +37,7 @@ class RunState {
   // directory. Throws ChildFailure if that does not exist.
   std::shared_ptr<FileTree> files_of(const std::string& node, const ChildCommand& command,
                                      const std::vector<std::string>& shared);
+  bool has_files(const std::string& node) const { return files_.contains(node); }
   // The node's next program starts without private files.
   void discard_files(const std::string& node);
   // The run will be repeated, so the destructor hands nothing over.

@@ -245,10 +245,4 @@ std::shared_ptr<Bundle> open_bundle(const std::string& path) try {
   throw ConfigError(fmt::format("the bundle {}: {}", path, error.what()));
 }
 
-std::vector<LayerEntry> members_of_bundle(const std::string& path) {
-  Allowance allowance;
-  return entries_of_layer(
-      verified_layer_of(path), [&] { return open_member(path, kBundleLayer); }, allowance);
-}
-
 }  // namespace seedbed::container

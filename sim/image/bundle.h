@@ -32,10 +32,6 @@ struct Bundle final : guest::PackedHost {
 // Blocks while it unpacks what the cache lacks. Throws ConfigError for a damaged or oversized file.
 std::shared_ptr<Bundle> open_bundle(const std::string& path);
 
-// Blocks like open_bundle(). All that the bundle holds: its index, and then "host/PATH" or
-// "image/PATH" for each content.
-std::vector<LayerEntry> members_of_bundle(const std::string& path);
-
 // Blocks. Gives the bytes of the file to `write`. Throws ConfigError.
 void write_bundle(const std::string& reproducer, const Census& census,
                   const std::function<void(std::string_view bytes)>& write);

@@ -55,8 +55,7 @@ std::string_view system_of(const Puzzle& puzzle) {
 
 Puzzles parse_puzzles(std::string_view text, std::string_view place) {
   FirstError error(place);
-  TextFormat::Parser parser;
-  parser.RecordErrorsTo(&error);
+  TextParser parser(error);
   Puzzles puzzles;
   if (!parser.ParseFromString(std::string(text), &puzzles)) throw ConfigError(error.text);
   return puzzles;

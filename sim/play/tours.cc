@@ -155,8 +155,7 @@ Opening first_run(Runner& runner, const TourFile& file, const TourLibrary& libra
 
 TourFile::TourFile(std::string_view text, std::string place) : place_(std::move(place)) {
   FirstError error(place_);
-  google::protobuf::TextFormat::Parser parser;
-  parser.RecordErrorsTo(&error);
+  TextParser parser(error);
   parser.WriteLocationsTo(&locations_);
   if (!parser.ParseFromString(std::string(text), &tour_)) throw ConfigError(error.text);
   require(!tour_.title().empty() && !tour_.scenario().empty() && !tour_.step().empty(),

@@ -21,4 +21,7 @@ struct CargoCalls {
 CargoCalls record_cargo_calls(const SuiteRequest& request, const CommandWords& command,
                               CargoCalls::Binaries binaries);
 
+// `cargo metadata` for the request's workspace.
+CommandWords question_for_metadata(const SuiteRequest& request);
+
 }  // namespace seedbed::runners

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <fstream>
 
 #include "sim/child/variables.h"
 #include "sim/guest/code/elf_file.h"
@@ -47,6 +48,12 @@ bool binary_contains(const std::string& path, std::string_view text) {
   return guest::code::ElfFile(path).bytes().find(text) != std::string_view::npos;
 }
 
+bool script_contains(const std::string& path, std::string_view text) {
+  std::string head(size_t{64} << 10, '\0');
+  std::ifstream(path, std::ios::binary).read(head.data(), std::ssize(head));
+  return head.starts_with("#!") && head.find(text) != std::string::npos;
+}
+
 std::string path_of_plugin(std::string_view name) {
   return fmt::format("{}/{}", guest::kRecordFolder, name);
 }
@@ -56,7 +63,7 @@ std::string answer_to_version(const SuiteRequest& request) {
   for (const char* quiet : {"-q", "--quiet"})
     std::erase(options, quiet);  // Maven would omit its name
   const CommandWords launcher = with_variables(request.launcher, {"CARGO_TERM_COLOR=never"});
-  return request.host->answer_to(joined_words({launcher, options, {"--version"}}));
+  return request.host->answer_to(joined_words({launcher, options, {"--version"}})).printed;
 }
 
 std::string variable_of(const SuiteRequest& request, const std::string& name) {

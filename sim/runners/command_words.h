@@ -22,6 +22,8 @@ bool take_flag(CommandWords& words, std::string_view name);
 std::string program_of(const SuiteRequest& request);
 // True if `path` is an ELF file that contains `text`.
 bool binary_contains(const std::string& path, std::string_view text);
+// True if `path` is a script that contains `text`.
+bool script_contains(const std::string& path, std::string_view text);
 // The path of one of simulated_plugins() within a run.
 std::string path_of_plugin(std::string_view name);
 

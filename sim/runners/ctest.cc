@@ -62,8 +62,11 @@ TestBatch ctest_batch(const SuiteRequest& request) {
 }
 
 std::vector<SuiteTest> list_ctest_tests(const SuiteRequest& request) {
-  const std::string answer = request.host->build(
-      joined_words({request.launcher, request.command, {"--show-only=json-v1"}}));
+  const Listing listing = request.host->run_listing(
+      {.command = joined_words({request.launcher, request.command, {"--show-only=json-v1"}}),
+       .directory = request.directory});
+  if (!listing.error.empty()) throw ConfigError("--suite: the listing of ctest " + listing.error);
+  const std::string answer = join_with(listing.lines, "\n");
   const Json report = parse_json(answer.substr(std::min(answer.find("{\n"), answer.size())));
   if (!report.is_object())
     throw ConfigError("--suite: ctest has listed no tests:\n" + last_lines_of(answer));

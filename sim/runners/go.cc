@@ -12,6 +12,7 @@
 #include "sim/core/join.h"
 #include "sim/core/strings.h"
 #include "sim/guest/code/runtime_files.h"
+#include "sim/runners/json.h"
 #include "sim/runners/runner_table.h"
 #include "sim/runners/side_by_side.h"
 #include "sim/runners/suite_host.h"
@@ -149,9 +150,32 @@ CommandWords with_go_flag(CommandWords words, const std::string& flag) {
   return words;
 }
 
+// The simulation has no network from which Go could fetch another toolchain.
+Json settings_of_go(const SuiteRequest& request) {
+  return parse_json(
+      request.host
+          ->answer_to(joined_words({with_variables(request.launcher, {"GOTOOLCHAIN=local"}),
+                                    {request.command.front(), "env", "-json", "GOFLAGS", "GOCACHE",
+                                     "GOMODCACHE", "GOPATH", "GOTMPDIR"}}))
+          .output);
+}
+
+BuildOutputs outputs_of_go(const SuiteRequest& request) {
+  const Json settings = settings_of_go(request);
+  BuildOutputs outputs;
+  for (const char* const name : {"GOCACHE", "GOMODCACHE", "GOTMPDIR"}) {
+    if (const std::string path = text_of(settings, name); path.starts_with('/'))
+      outputs.caches.emplace_back(path);
+  }
+  if (const auto paths = split_words(text_of(settings, "GOPATH"), ":"); !paths.empty())
+    outputs.caches.emplace_back(paths.front() + "/pkg/sumdb");
+  return outputs;
+}
+
 std::vector<TestBinary> build_go_tests(const SuiteRequest& request) {
   CommandWords words = request.command;
   if (take_option(words, "-exec")) throw ConfigError("--suite: leave out -exec of `go test`");
+  request.host->prepare_build(request, outputs_of_go(request));
   const std::unique_ptr<CallRecorder> recorder = request.host->make_recorder();
   const std::string flag = fmt::format("-exec=sh \"{}\" --copy", recorder->script());
   request.host->build(joined_words({request.launcher, with_go_flag(words, flag)}));
@@ -165,8 +189,7 @@ std::vector<TestBinary> build_go_tests(const SuiteRequest& request) {
 
 // The value of -p; 0 for the default, which is the number of processors.
 size_t go_packages_at_once(const SuiteRequest& request) {
-  const std::string defaults = request.host->build(
-      joined_words({request.launcher, {request.command.front(), "env", "GOFLAGS"}}));
+  const std::string defaults = text_of(settings_of_go(request), "GOFLAGS");
   const auto own_end = std::ranges::find(request.command, "-args");
   CommandWords words =
       joined_words({split_words(defaults, " \n"), {request.command.begin(), own_end}});

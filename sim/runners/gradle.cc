@@ -9,8 +9,10 @@
 namespace seedbed::runners {
 namespace {
 
+// The wrapper has no answer without the Gradle that it has fetched into the user's home folder.
 bool is_gradle(const SuiteRequest& request) {
-  return answer_to_version(request).find("\nGradle ") != std::string::npos;
+  return script_contains(program_of(request), "gradle-wrapper.jar") ||
+         answer_to_version(request).find("\nGradle ") != std::string::npos;
 }
 
 // No daemon stays behind, and no stored configuration replaces the script's.
@@ -25,7 +27,23 @@ CommandWords gradle_with_script(const SuiteRequest& request, const std::string& 
        {"--no-daemon", "-Dorg.gradle.configuration-cache=false", "--init-script", script}});
 }
 
+BuildOutputs outputs_of_gradle(const SuiteRequest& request) {
+  BuildOutputs outputs{.tool = "gradle"};
+  for (const char* const script :
+       {"build.gradle", "build.gradle.kts", "settings.gradle", "settings.gradle.kts"}) {
+    for (const char* const name : {"build", ".gradle", ".kotlin"})
+      outputs.folders.push_back({name, script});
+  }
+  CommandWords words = request.command;
+  for (const char* const option : {"-g", "--gradle-user-home", "--project-cache-dir"}) {
+    if (const auto folder = take_option(words, option))
+      outputs.caches.push_back(request.directory / *folder);
+  }
+  return outputs;
+}
+
 std::vector<SuiteTest> list_gradle_tests(const SuiteRequest& request) {
+  request.host->prepare_build(request, outputs_of_gradle(request));
   const std::unique_ptr<CallRecorder> recorder = request.host->make_recorder();
   request.host->build(gradle_with_script(request, recorder->folder() / "record.gradle"));
   const std::vector<TestBinary> jvms = recorder->calls();

@@ -4,7 +4,11 @@
 #include <fmt/format.h>
 #include <re2/re2.h>
 
+#include <fstream>
+#include <sstream>
+
 #include "sim/core/check.h"
+#include "sim/core/strings.h"
 #include "sim/runners/junit_calls.h"
 #include "sim/runners/plugins.h"
 #include "sim/runners/runner_table.h"
@@ -13,11 +17,41 @@
 namespace seedbed::runners {
 namespace {
 
+// The wrapper has no answer until it has fetched Maven.
 bool is_maven(const SuiteRequest& request) {
-  return answer_to_version(request).find("Apache Maven ") != std::string::npos;
+  return script_contains(program_of(request), "maven-wrapper.properties") ||
+         answer_to_version(request).find("Apache Maven ") != std::string::npos;
+}
+
+// See "Settings Reference" and "Configuring Apache Maven". Only a plugin could ask Maven itself.
+BuildOutputs outputs_of_maven(const SuiteRequest& request) {
+  const auto text_of_file = [](const std::filesystem::path& path) {
+    return (std::ostringstream() << std::ifstream(path).rdbuf()).str();
+  };
+  CommandWords words =
+      joined_words({split_words(fmt::format("{} {} {}", variable_of(request, "MAVEN_OPTS"),
+                                            text_of_file(request.directory / ".mvn/maven.config"),
+                                            variable_of(request, "MAVEN_ARGS")),
+                                " \t\r\n"),
+                    request.command});
+  const std::string home = variable_of(request, "HOME");
+  std::string settings = text_of_file(
+      take_option(words, "-s")
+          .value_or(take_option(words, "--settings").value_or(home + "/.m2/settings.xml")));
+  RE2::GlobalReplace(&settings, "(?s)<!--.*?-->", "");
+  std::string repository;
+  RE2::PartialMatch(settings, R"(<localRepository>\s*([^<]*?)\s*<)", &repository);
+  if (constexpr std::string_view kHome = "${user.home}"; repository.starts_with(kHome))
+    repository.replace(0, kHome.size(), home);
+  repository = take_option(words, "-Dmaven.repo.local").value_or(repository);
+  BuildOutputs outputs{.folders = {{"target", "pom.xml"}}, .tool = "maven"};
+  if (!repository.empty() && repository.find("${") == std::string::npos)
+    outputs.caches.push_back(request.directory / repository);
+  return outputs;
 }
 
 std::vector<SuiteTest> list_maven_tests(const SuiteRequest& request) {
+  request.host->prepare_build(request, outputs_of_maven(request));
   const std::unique_ptr<CallRecorder> recorder = request.host->make_recorder();
   const std::filesystem::path folder = recorder->folder();
   request.host->build(joined_words({request.launcher, {"sh", folder / "build_agent.sh"}}));

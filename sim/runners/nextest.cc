@@ -36,8 +36,11 @@ bool is_nextest(const SuiteRequest& request) {
 
 // The options in the help of a verb, and whether each takes a value.
 std::map<std::string, bool> nextest_options_of(const SuiteRequest& request, const char* verb) {
-  const std::string help = request.host->answer_to(joined_words(
-      {request.launcher, nextest_tool_of(request), {verb, "--color=never", "--help"}}));
+  const std::string help =
+      request.host
+          ->answer_to(joined_words(
+              {request.launcher, nextest_tool_of(request), {verb, "--color=never", "--help"}}))
+          .printed;
   const RE2 line(R"((?m)^ {2,6}(?:(-\w), )?(--?\w[\w-]*)( <)?)");
   std::map<std::string, bool> options;
   re2::StringPiece rest(help);
@@ -111,18 +114,16 @@ SuiteTest reporting_nextest(const SuiteRequest& request, const CommandWords& wor
 // Files that describe the build, so that nextest needs no Cargo in the simulation.
 CommandWords options_for_finished_build(const SuiteRequest& request, const NextestWords& words) {
   SuiteHost& host = *request.host;
-  CommandWords metadata{"cargo", "metadata", "--format-version=1", "--all-features", "--no-deps"};
-  CommandWords of_build = words.of_build;
-  if (const auto path = take_option(of_build, "--manifest-path"))
-    metadata.push_back("--manifest-path=" + *path);
+  const CommandWords question = question_for_metadata(request);
+  std::string metadata = host.answer_to(question).output;
+  if (metadata.empty()) metadata = host.build(question);  // with a toolchain that is new
   const std::string binaries =
       host.build(joined_words({request.launcher,
                                nextest_tool_of(request),
                                {"list", "--list-type=binaries-only", "--message-format=json"},
                                words.of_build}));
   return {"--binaries-metadata=" + host.keep_file("binaries.json", binaries),
-          "--cargo-metadata=" +
-              host.keep_file("cargo.json", host.build(joined_words({request.launcher, metadata})))};
+          "--cargo-metadata=" + host.keep_file("cargo.json", metadata)};
 }
 
 // `expressions` select each test, by its id in the batch.
@@ -152,8 +153,11 @@ std::vector<SuiteTest> list_nextest_tests(const SuiteRequest& request) {
   std::vector<SuiteTest> tests;
   std::map<std::string, std::string> expressions;
   for (const auto& [binary_id, suite] : field_of(report, "rust-suites").items()) {
-    const auto called =
-        std::ranges::find(calls.binaries, text_of(suite, "binary-path"), &TestBinary::path);
+    // The name has a hash, and the folder differs if the build's results are private.
+    const auto file = std::filesystem::path(text_of(suite, "binary-path")).filename();
+    const auto called = std::ranges::find_if(calls.binaries, [&](const TestBinary& one) {
+      return std::filesystem::path(one.path).filename() == file;
+    });
     if (called == calls.binaries.end()) continue;  // the filters leave it out
     TestBinary binary = *called;
     binary.group = binary_id;

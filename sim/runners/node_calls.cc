@@ -44,6 +44,7 @@ CommandWords launcher_with_preload(const SuiteRequest& request, const std::strin
 }
 
 std::vector<TestBinary> record_node_calls(const SuiteRequest& request) {
+  request.host->prepare_build(request, {.tool = "npm"});
   const std::unique_ptr<CallRecorder> recorder = request.host->make_recorder();
   const std::string preload =
       fmt::format("--require=\"{}\"", (recorder->folder() / "record_node.cjs").string());
@@ -63,7 +64,8 @@ std::vector<TestBinary> record_node_calls(const SuiteRequest& request) {
       if (runner.list_call != nullptr) known.push_back(runner.name);
     }
     throw ConfigError(fmt::format(
-        "--suite: the command has {} outside of the simulation, and has started no tests with "
+        "--suite: the command has {} outside of the simulation with private files, and has started "
+        "no tests with "
         "one of {}. With another runner, hunt in one test: seedbed exec --seeds 100 -- RUNNER "
         "ARGUMENTS_FOR_ONE_TEST{}",
         failure.empty() ? "run" : "failed", join_with(known, ", "),

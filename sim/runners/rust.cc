@@ -133,6 +133,13 @@ TestResults read_rust_results(const RunnerOutput& output) {
 
 // Cargo refuses the option, and prints the usage of its verb, also behind an alias such as `t`.
 bool is_cargo_test(const SuiteRequest& request) {
+  // In a simulation, rustup cannot fetch a toolchain that is missing.
+  const auto verb =
+      std::ranges::find_if_not(request.command.begin() + 1, request.command.end(),
+                               [](const auto& word) { return word.starts_with('+'); });
+  if (verb != request.command.end() && *verb == "test" &&
+      binary_contains(program_of(request), "RUSTUP_TOOLCHAIN"))
+    return true;
   return std::ranges::any_of(
       split_words(answer_to_version(request), "\n"), [](const std::string& line) {
         return line.starts_with("Usage: ") && line.find("TESTNAME") != std::string::npos;

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "sim/child/native/build_folder.h"
 #include "sim/runners/command_words.h"
 
 namespace seedbed::runners {
@@ -32,16 +33,31 @@ struct Listing {
   std::string error;  // a phrase with the last lines that it printed; empty if it succeeded
 };
 
+struct Answer {
+  std::string output;   // stdout; empty if the command has failed
+  std::string printed;  // stdout and stderr
+};
+
+// What a build may leave on the host.
+struct BuildOutputs {
+  std::vector<BuildFolder> folders = {};
+  std::string tool = {};  // whose usual caches it needs, as in sim/child/native/tool_caches.h
+  std::vector<std::filesystem::path> caches = {};  // that the tool's settings name
+  std::filesystem::path workspace = {};  // the tool's own root of the project; may be empty
+};
+
 // Each function that runs a command blocks.
 class SuiteHost {
  public:
   virtual ~SuiteHost() = default;
 
-  // What a command with an option such as --version prints to stdout and stderr. It gets no input,
-  // and two minutes. The same question is asked only once.
-  virtual std::string answer_to(const CommandWords& question) = 0;
-  // Runs a build tool outside of the simulation and without a limit, and returns its stdout. Throws
-  // ConfigError if the tool fails.
+  // Runs a command with an option such as --version in a simulation, without input. The same
+  // question is asked only once.
+  virtual Answer answer_to(const CommandWords& question) = 0;
+  // Call it once, before make_recorder() and build().
+  virtual void prepare_build(const SuiteRequest& request, BuildOutputs outputs) = 0;
+  // Runs a build tool outside of the simulation and without a limit, and returns its stdout. Only
+  // later simulations see what it changes beside its outputs. Throws ConfigError if the tool fails.
   virtual std::string build(const CommandWords& tool) = 0;
   // Runs the command of `all`, which has no id, in a simulation without stalls. The names of tests
   // may differ from the native ones: they can depend on the date, random numbers and the machine.

@@ -3,9 +3,40 @@
 #include "tests/tidy/tree.h"
 
 namespace seedbed::tidy {
+namespace {
 
-const std::vector<Exception>& exceptions() {
-  static const std::vector<Exception> kExceptions = {
+// Those that start a program natively, or write a file, without the one function for it.
+std::vector<Exception> doors_to_the_host() {
+  return {
+      {"sim/child/spawned.cc", "native-start", "adds pipes; its callers are listed here"},
+      {"sim/child/child.cc", "native-start", "adds limits; its callers are listed here"},
+      {"sim/child/host/tool.", "native-start", "adds a log; its callers are listed here"},
+      {"sim/compose/secrets/private_values.cc", "native-start", "asks git, which runs no hook"},
+      {"sim/image/fetch.cc", "native-start", "calls the container engine"},
+      {"sim/driver/flaky/suite/native_build.cc", "native-start", "runs within a PrivateProject"},
+      {"tools/cli/learn/marking.cc", "native-start", "builds within a PrivateProject"},
+      {"sim/programs/runner/child_runner.cc", "native-start",
+       "has a WriteGuard, or a note says that it has none"},
+      {"sim/programs/checks/users_checks.cc", "native-start",
+       "has a WriteGuard wherever the supervisor can run"},
+      {"sim/real/server_processes.cc", "native-start", "`run --real` is for the real machine"},
+      {"sim/guest/trace/launch.cc", "native-start", "starts a program under the supervisor"},
+      {"sim/guest/calls/execve.cc", "native-start", "goes on under the supervisor"},
+      {"sim/core/guard/", "native-start", "is what stands behind these words in a run"},
+      {"tools/cli/common/partial_program.cc", "native-start", "starts Seedbed itself"},
+      {"tools/cli/learn/variant.cc", "native-start", "starts Seedbed itself"},
+      {"tools/cli/play/command.cc", "native-start", "starts the browser"},
+      {"tools/cli/run/debug/gdb_session.cc", "native-start", "becomes the debugger"},
+      {"sim/driver/files/output_file.cc", "file-writer", "is the writer"},
+      {"tools/cli/maelstrom/store.", "file-writer", "appends logs in a new folder"},
+      {"tools/cli/learn/batch.cc", "file-writer", "fills a temporary folder"},
+      {"tools/cli/learn/exercise_folder.cc", "file-writer", "fills a new folder"},
+      {"tools/cli/learn/solutions.cc", "file-writer", "fills a temporary folder"},
+  };
+}
+
+std::vector<Exception> other_exceptions() {
+  return {
       {"sim/core/arena/arena_scan.cc", "banned-word", "reads the memory map of its own process"},
       {"sim/core/choice.h", "banned-word", "asks whether a key was there, never in which order"},
       {"sim/core/guard/guard_doors.cc", "banned-word",
@@ -63,6 +94,16 @@ const std::vector<Exception>& exceptions() {
       {"tools/cli/run/cost_file.cc", "sentence-search", "drops the code before a parser's message"},
       {"web/package-lock.json", "columns", "is written by npm"},
   };
+}
+
+}  // namespace
+
+const std::vector<Exception>& exceptions() {
+  static const std::vector<Exception> kExceptions = [] {
+    std::vector<Exception> all = other_exceptions();
+    for (const Exception& one : doors_to_the_host()) all.push_back(one);
+    return all;
+  }();
   return kExceptions;
 }
 

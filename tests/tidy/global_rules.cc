@@ -29,6 +29,8 @@ constexpr AllowedGlobal kAllowedGlobals[] = {
     {"sim/child/temporary_root.cc", "owner_of_root", "that handler must not remove it in a fork"},
     {"sim/child/temporary_root.cc", "folder", "the temporary folder of a worker process"},
     {"sim/driver/files/output_file.cc", "unfinished_file", "a signal handler removes it"},
+    {"sim/driver/files/output_file.cc", "files", "a command may replace what it has written"},
+    {"sim/driver/load/files_read.cc", "inputs", "no output of a command may replace its input"},
     {"sim/guest/cache.cc", "known", "a cache of started programs, for one view of the host"},
     {"sim/guest/code/binary.cc", "cache", "a cache of parsed files"},
     {"sim/guest/code/large_stack.cc", "pool", "memory that is reused"},

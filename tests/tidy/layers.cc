@@ -13,6 +13,11 @@ std::vector<Layer> layers_of_sim() {
        {},
        {"boost/context/", "fmt/", "sanitizer/", "sys/", "cxxabi.h", "dlfcn.h", "elf.h", "pthread.h",
         "signal.h", "unistd.h", "unwind.h"}},
+      // Starts programs outside of a simulation, and confines their writes.
+      {"sim/child/native/",
+       {"sim/core/", "sim/child/"},
+       {"fmt/", "linux/", "sys/", "fcntl.h", "mntent.h", "poll.h", "pwd.h", "sched.h", "spawn.h",
+        "unistd.h"}},
       // The one door to processes of the operating system.
       {"sim/child/",
        {"sim/core/"},
@@ -86,8 +91,9 @@ std::vector<Layer> layers_of_projects() {
        {"fmt/", "google/protobuf/", "nlohmann/", "fnmatch.h", "zlib.h"}},
       // Knows the test runners. It runs nothing itself: the driver lends it a SuiteHost.
       {"sim/runners/",
-       {"sim/core/", "sim/child/variables.h", "sim/guest/code/", "sim/guest/files/record_file.h",
-        "sim/guest/stalls/test_gate.h", "sim/run/text/text_blocks.h"},
+       {"sim/core/", "sim/child/variables.h", "sim/child/native/build_folder.h", "sim/guest/code/",
+        "sim/guest/files/record_file.h", "sim/guest/stalls/test_gate.h",
+        "sim/run/text/text_blocks.h"},
        {"fmt/", "nlohmann/", "re2/", "unistd.h"}},
       // Turns Compose files into scenarios. The one door to libyaml.
       {"sim/compose/",
@@ -143,7 +149,7 @@ std::vector<Layer> layers_over_runs() {
       {"sim/driver/",
        {"sim/core/", "sim/child/", "sim/guest/", "sim/image/", "sim/history/formats/", "sim/run/",
         "sim/programs/plan/", "sim/programs/supervision.pb.h", "sim/compose/", "sim/examples/",
-        "sim/runners/", "sim/explore/", "sim/report/"},
+        "sim/runners/", "sim/explore/", "sim/report/", "sim/trace/frame.h"},
        {"boost/uuid/", "fmt/", "nlohmann/", "sys/", "fcntl.h", "unistd.h"}},
   };
 }

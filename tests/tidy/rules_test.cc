@@ -208,6 +208,22 @@ TEST(KindsOfProtocols, AreNamedOnlyByTheTableOfSubjects) {
   EXPECT_EQ(check_kinds_of_protocols({"sim/run/plan/subject.cc", line}).size(), 0u);
 }
 
+TEST(NativeStarts, PassOneFunction) {
+  for (const char* code :
+       {"popen(line, mode);", "  system(line);", "std::system(line);", "execvp(name, words);",
+        "posix_spawnp(&pid, name);", "run_natively(words);", "run_tool(command);",
+        "Spawned tool(command);", "std::make_unique<Child>(command);"}) {
+    EXPECT_EQ(check_native_starts({"sim/driver/a.cc", code}).size(), 1u) << code;
+    EXPECT_EQ(check_native_starts({"sim/child/native/start.cc", code}).size(), 0u) << code;
+  }
+  EXPECT_EQ(check_native_starts({"sim/driver/a.cc", "store.system(name); // popen(x)"}).size(), 0u);
+}
+
+TEST(FileWriters, AreOutputFiles) {
+  EXPECT_EQ(check_file_writers({"tools/cli/a.cc", "std::ofstream file(path);"}).size(), 1u);
+  EXPECT_EQ(check_file_writers({"tools/cli/a.cc", "#include <fstream>\nOutputFile f;"}).size(), 0u);
+}
+
 TEST(Todos, MustNameATestOrADecision) {
   EXPECT_EQ(check_todos({"a.cc", "// TODO: later\n"}).size(), 1u);
   EXPECT_EQ(check_todos({"a.cc", "// FIXME(somebody)\n"}).size(), 1u);

@@ -81,6 +81,8 @@ TEST(Tree, SignalsNoProgramAfterAFixedDelay) { EXPECT_EQ(broken(check_timed_sign
 TEST(Tree, SearchesNoSentence) { EXPECT_EQ(broken(check_sentence_searches), ""); }
 TEST(Tree, PacksEvidenceOnlyInItsCodec) { EXPECT_EQ(broken(check_packed_evidence), ""); }
 TEST(Tree, AsksForPropertiesOfProtocols) { EXPECT_EQ(broken(check_kinds_of_protocols), ""); }
+TEST(Tree, StartsProgramsNativelyInOnePlace) { EXPECT_EQ(broken(check_native_starts), ""); }
+TEST(Tree, WritesOutputsInOnePlace) { EXPECT_EQ(broken(check_file_writers), ""); }
 TEST(Tree, HasNoNamelessTodos) { EXPECT_EQ(broken(check_todos), ""); }
 TEST(Tree, HasNoPathsOfAMachine) { EXPECT_EQ(broken(check_machine_paths), ""); }
 TEST(Tree, FitsInAHundredColumns) { EXPECT_EQ(broken(check_columns), ""); }
@@ -96,7 +98,8 @@ TEST(Tree, HasNoExceptionThatExcusesNothing) {
            check_includes, check_banned_words, check_sharing, check_proto_maps, check_todos,
            check_timed_signals, check_sentence_searches, check_machine_paths, check_columns,
            check_file_length, check_function_length, check_depth, check_pragma_once,
-           check_page_title, check_oracles, check_packed_evidence}) {
+           check_page_title, check_oracles, check_packed_evidence, check_native_starts,
+           check_file_writers}) {
     const Findings more = all_findings(rule);
     findings.insert(findings.end(), more.begin(), more.end());
   }

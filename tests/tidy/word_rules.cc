@@ -206,6 +206,39 @@ Findings check_kinds_of_protocols(const SourceFile& file) {
   return findings;
 }
 
+Findings check_native_starts(const SourceFile& file) {
+  if (!is_product_code(file.path) || file.path.starts_with("sim/child/native/start.")) return {};
+  static const Regex kStart(
+      R"(\b(exec[lv]p?e?|fexecve|SYS_execve(at)?|posix_spawnp?|popen|std::system|)"
+      R"(start_natively|run_natively|run_tool)[(,]|[(=!;{]\s*system\([^)]|)"
+      R"(make_unique<(Spawned|Child)>|optional<(Spawned|Child)>|\b(Spawned|Child) \w+[({])");
+  if (file.path.starts_with("protocols/cockroach/")) return {};  // its Child is a range
+  const std::string code = code_only(file.text);
+  Findings findings;
+  for (const RegexMatch& match : kStart.search_all(code)) {
+    findings.push_back({file.path, line_at(code, match.position), "native-start",
+                        "a native start; use a simulation, or PrivateProject for a build"});
+  }
+  return findings;
+}
+
+Findings check_file_writers(const SourceFile& file) {
+  const bool is_command =
+      file.path.starts_with("tools/cli/") || file.path.starts_with("sim/driver/");
+  if (!is_product_code(file.path) || !is_command) return {};
+  const std::string code = code_only(file.text);
+  Findings findings;
+  for (const std::string_view word : {"ofstream", "fstream", "O_CREAT", "O_TRUNC", "copy_file"}) {
+    for (size_t at = find_word(code, word); at != std::string_view::npos;
+         at = find_word(code, word, at + 1)) {
+      if (at > 0 && code[at - 1] == '<') continue;  // the header
+      findings.push_back({file.path, line_at(code, at), "file-writer",
+                          std::string(word) + "; use OutputFile, which replaces no other file"});
+    }
+  }
+  return findings;
+}
+
 Findings check_machine_paths(const SourceFile& file) {
   static const std::vector<std::string> kPaths = {"/work/", "/home/", "/root/"};
   Findings findings;

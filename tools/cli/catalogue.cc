@@ -86,8 +86,7 @@ std::optional<Json> other_scenario_row(const ScenarioFile& file, const std::stri
   take_block(without_options, "options");
   edit_blocks(without_options, "component", [](std::string& one) { take_block(one, "options"); });
   FirstError ignored(file.name);  // parse_scenario() reports errors
-  google::protobuf::TextFormat::Parser parser;
-  parser.RecordErrorsTo(&ignored);
+  TextParser parser(ignored);
   Scenario scenario;
   if (!parser.ParseFromString(without_options, &scenario.data)) return std::nullopt;
   const run::Scenario& data = scenario.data;

@@ -3,11 +3,14 @@
 
 #include <algorithm>
 #include <array>
+#include <filesystem>
 #include <memory>
 #include <utility>
 
 #include "sim/core/check.h"
 #include "sim/core/join.h"
+#include "sim/driver/example_results.h"
+#include "sim/driver/files/shell_words.h"
 #include "sim/explore/campaign/store.h"
 #include "sim/guest/catalogue/catalogue.h"
 #include "sim/report/text.h"
@@ -145,7 +148,16 @@ Catalogue findings(const ListArguments& arguments, const Context& context) {
   if (path.empty()) throw ConfigError("list findings: in which store? (--store FILE)");
   Catalogue listed{.name = std::string(kFindings),
                    .columns = {"verdict", "scenario", "check", "reproduce"}};
-  for (const StoredFinding& stored : read_findings(path)) {
+  std::vector<StoredFinding> all = read_findings(path);
+  for (StoredFinding& stored : read_example_findings(path)) {
+    // `merge` writes the reproducer again.
+    const std::string& file = stored.finding.reproducer_file;
+    stored.reproduce = shell_word(context.command()) + (std::filesystem::exists(file)
+                                                            ? " replay " + shell_word(file)
+                                                            : " merge " + shell_word(path));
+    all.push_back(std::move(stored));
+  }
+  for (const StoredFinding& stored : all) {
     listed.rows.push_back(with_diagnosis({{"scenario", stored.scenario},
                                           {"mutant", stored.mutant},
                                           {"revision", stored.revision},

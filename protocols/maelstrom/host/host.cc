@@ -184,7 +184,7 @@ void Host::deliver(const std::string& src, Json body, std::optional<uint64_t> id
   }
   message["body"] = std::move(body);
   take_step(occasion, [&] {
-    return steps_ == 1 ? greet(runner_, message, runner_options_)
+    return steps_ == 1 ? greet(env_, runner_, message, runner_options_)
                        : runner_->step(message, directory_.find(src).value_or(kWorld));
   });
 }

@@ -86,8 +86,13 @@ std::string resolved_fields(std::string_view text) {
 
 std::string masked_fields(std::string_view text) {
   if (!knows_secrets()) return std::string(text);
-  return with_fields_changed(
-      text, [](const std::string& bytes, std::string_view) { return masked(concealed(bytes)); });
+  return with_fields_changed(text, [](const std::string& bytes, std::string_view before) {
+    const bool is_quote = before.ends_with("about: ") || before.ends_with("message: ") ||
+                          before.ends_with("output: ");
+    if (!is_quote) return masked(concealed(bytes));
+    // The last words of a program may be a single one, which looks like a name.
+    return masked_quote(" " + concealed(bytes)).substr(1);
+  });
 }
 
 std::string disguised_fields(std::string_view text) {

@@ -158,6 +158,31 @@ std::vector<std::string> secret_parts(std::string_view name, std::string_view va
   return parts;
 }
 
+bool may_name_no_secret(std::string_view name) {
+  const std::vector<std::string> words = split_words(ascii_upper(name), "_-.");
+  const auto tells_of_secret = [](const std::string& word) {
+    return is_word_of("API SECRET PRIVATE ACCESS ENCRYPTION SIGNING MASTER", word);
+  };
+  return !words.empty() && is_word_of("KEY KEYS AUTH SALT COOKIE PAT", words.back()) &&
+         std::ranges::none_of(words, tells_of_secret);
+}
+
+bool is_identifier(std::string_view name, std::string_view value) {
+  constexpr size_t kLeastLetters = 3;
+  if (is_added_by_user(name) ||
+      !(is_name_of_secret(name) ? may_name_no_secret(name) : looks_random(value)))
+    return false;
+  size_t in_words = 0;
+  for (size_t at = 0; (at = value.find_first_of(kSmallLetters, at)) != std::string_view::npos;) {
+    const std::string_view run = value.substr(at, value.find_first_not_of(kSmallLetters, at) - at);
+    const bool is_word =
+        run.size() >= kLeastLetters && has_any(run, "aeiouy") && !has_only(run, "abcdef");
+    if (is_word) in_words += run.size();
+    at += run.size();
+  }
+  return 5 * in_words >= 2 * value.size() && !has_private_key(value);
+}
+
 bool is_switch_or_small_number(std::string_view value) {
   constexpr size_t kMaxDigits = 5;
   return (value.size() <= kMaxDigits && has_only(value, "0123456789.-")) ||
@@ -175,7 +200,7 @@ std::vector<std::pair<std::string, std::string>> secrets_in_settings(std::string
     if (words.empty()) continue;
     for (std::string& secret : secret_parts(words.back(), without_blanks(value, kAround))) {
       const bool is_placeholder = secret.starts_with('$') || secret.starts_with('{');
-      if (is_distinctive(secret) && !is_placeholder)
+      if ((is_distinctive(secret) || !may_name_no_secret(words.back())) && !is_placeholder)
         secrets.emplace_back(words.back(), std::move(secret));
     }
   }

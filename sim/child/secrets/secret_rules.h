@@ -16,10 +16,17 @@ namespace seedbed {
 // or none. The variable SEEDBED_SECRETS names further variables whose whole value is a secret.
 std::vector<std::string> secret_parts(std::string_view name, std::string_view value);
 
+// True for a name such as "sort_key", whose value is a secret only if it is distinctive too. That
+// holds for options and in files of settings, where such names are common.
+bool may_name_no_secret(std::string_view name);
+// True if `value` is made of words, as "TestOAuth2TokenRefreshOn401" or "user_id" are, and only its
+// shape or such a name speaks for a secret.
+bool is_identifier(std::string_view name, std::string_view value);
+
 // True also for an empty value. Such values are never secrets by their origin alone.
 bool is_switch_or_small_number(std::string_view value);
 
-// The distinctive secrets in lines such as `NAME=VALUE` and `"name": "value"`, after their names.
+// The secrets in lines such as `NAME=VALUE` and `"name": "value"`, after their names.
 std::vector<std::pair<std::string, std::string>> secrets_in_settings(std::string_view text);
 
 // False for a secret that is so short or so plain that it may as well be ordinary text.

@@ -8,17 +8,20 @@
 #include <charconv>
 #include <cstdlib>
 #include <deque>
+#include <filesystem>
 #include <map>
 #include <optional>
 #include <vector>
 
 #include "sim/child/secrets/secret_rules.h"
+#include "sim/child/secrets/short_secrets.h"
 #include "sim/core/strings.h"
 
 namespace seedbed {
 namespace {
 
 constexpr std::string_view kReferenceStart = "@secret:";
+constexpr std::string_view kAsPath = ":path";  // ends the reference to a normalised value
 constexpr std::string_view kWordSeparators = " \t\r\n\"'\\{}";
 constexpr size_t kKeyBytes = 6;  // no distinctive secret is shorter
 // Reports cut and wrap long lines, so a piece of this length is masked too.
@@ -31,6 +34,12 @@ struct SecretForm {
   std::string made_up;  // as long as `text`
 };
 
+struct ShortSecret {
+  std::string name;
+  std::string made_up;
+  std::optional<bool> is_word_of_seedbed = {};  // found out when it first occurs
+};
+
 struct KnownSecrets {
   Variables values;
   std::deque<SecretForm> forms;
@@ -38,6 +47,7 @@ struct KnownSecrets {
   std::multimap<std::string_view, std::pair<const SecretForm*, size_t>> pieces;
   std::bitset<1 << 16> first_bytes;            // of those keys
   std::map<std::string, std::string> made_up;  // by secret
+  std::map<std::string, ShortSecret> short_secrets;
   // The words that hold a value which is not distinctive, and their stored forms.
   std::map<std::string, std::string> plain_words;
   std::set<std::string, std::less<>> public_texts;
@@ -118,6 +128,60 @@ void find_secrets(std::string_view text, const Function& found) {
   }
 }
 
+// True if the word from `begin` to `end` is a part of a reference, a path or an option.
+bool is_part_of_name(std::string_view text, size_t begin, size_t end) {
+  const auto is_joint = [&](size_t at) {
+    return at < text.size() && std::string_view("/.-").find(text[at]) != std::string_view::npos;
+  };
+  const bool is_continued = is_joint(end) && end + 1 < text.size() &&
+                            std::isalnum(static_cast<unsigned char>(text[end + 1])) != 0;
+  return is_continued || is_joint(begin - 1) ||
+         (begin > 0 && text.substr(begin - 1).starts_with(kReferenceStart));
+}
+
+bool is_public_word(std::string_view word) {
+  return std::ranges::any_of(known_secrets().public_texts,
+                             [&](const std::string& text) { return has_word(text, word); });
+}
+
+enum class TextKind : uint8_t { kAny, kQuote };
+
+// Calls `found(offset, made_up)` for each short secret in `text`.
+template <class Function>
+void find_short_secrets(std::string_view text, TextKind kind, const Function& found) {
+  const auto is_of_name = [](unsigned char c) {
+    return std::isalnum(c) != 0 || c == '_' || c == '-';
+  };
+  for (auto& [word, secret] : known_secrets().short_secrets) {
+    size_t at = find_whole_word(text, word);
+    if (at == std::string_view::npos || is_public_word(word)) continue;
+    if (!secret.is_word_of_seedbed) secret.is_word_of_seedbed = is_word_of_seedbed(word);
+    const bool is_ours = secret.is_word_of_seedbed.value_or(true);
+    if (is_ours && (kind == TextKind::kAny || std::ranges::all_of(text, is_of_name))) continue;
+    for (; at != std::string_view::npos; at = find_whole_word(text, word, at + word.size())) {
+      if (!is_ours || !is_part_of_name(text, at, at + word.size())) found(at, secret.made_up);
+    }
+  }
+}
+
+std::string masked_as(std::string text, TextKind kind) {
+  const auto mask = [&](size_t at, std::string_view made_up, const auto&... /*name*/) {
+    std::fill_n(text.begin() + static_cast<ptrdiff_t>(at), made_up.size(), '*');
+  };
+  find_secrets(text, mask);
+  find_short_secrets(text, kind, mask);
+  return text;
+}
+
+std::string disguised_as(std::string text, TextKind kind) {
+  const auto disguise = [&](size_t at, std::string_view made_up, const auto&... /*name*/) {
+    made_up.copy(text.data() + at, made_up.size());
+  };
+  find_secrets(text, disguise);
+  find_short_secrets(text, kind, disguise);
+  return text;
+}
+
 std::optional<std::string> value_of_secret(const std::string& name) {
   const Variables& values = known_secrets().values;
   if (const auto found = values.find(name); found != values.end()) return found->second;
@@ -130,7 +194,13 @@ struct SecretReference {
   size_t word = 0;  // from 1; 0 stands for the whole value
   size_t words = 0;
   size_t length = 0;  // of the reference itself
+  bool is_path = false;
 };
+
+std::string normalised_path(const std::string& path) {
+  const std::filesystem::path normal = std::filesystem::path(path).lexically_normal();
+  return normal.has_filename() ? normal : normal.parent_path();
+}
 
 // The reference with which `text` begins.
 std::optional<SecretReference> reference_at(std::string_view text) {
@@ -138,8 +208,10 @@ std::optional<SecretReference> reference_at(std::string_view text) {
   const size_t end = text.find_first_of("@ \n\"", kReferenceStart.size());
   if (end == std::string_view::npos || text[end] != '@' || end == kReferenceStart.size())
     return std::nullopt;
-  const std::string_view inner = text.substr(kReferenceStart.size(), end - kReferenceStart.size());
-  SecretReference reference{.name = std::string(inner), .length = end + 1};
+  std::string_view inner = text.substr(kReferenceStart.size(), end - kReferenceStart.size());
+  const bool is_path = inner.ends_with(kAsPath);
+  if (is_path) inner.remove_suffix(kAsPath.size());
+  SecretReference reference{.name = std::string(inner), .length = end + 1, .is_path = is_path};
   const size_t colon = inner.rfind(':');
   const size_t slash = inner.rfind('/');
   if (colon < slash && slash != std::string_view::npos) {
@@ -152,7 +224,8 @@ std::optional<SecretReference> reference_at(std::string_view text) {
 
 // What `reference` stands for if its variable has `value`. Nothing if that has other words.
 std::optional<std::string> part_of_value(const SecretReference& reference,
-                                         const std::optional<std::string>& value) {
+                                         std::optional<std::string> value) {
+  if (value && reference.is_path) value = normalised_path(*value);
   if (!value || reference.word == 0) return value;
   const std::vector<std::string> words = split_words(*value, kWordSeparators);
   if (words.size() != reference.words || reference.word > words.size()) return std::nullopt;
@@ -214,15 +287,34 @@ struct PrivateWords {
   bool is_plain = false;  // it counts only where no other text continues it
 };
 
+// With `suffix` at the end of each reference.
+std::string references_with_suffix(std::string_view name, std::string_view value,
+                                   std::string_view suffix) {
+  if (value.find_first_of(kWordSeparators) == std::string_view::npos)
+    return reference_to_secret(fmt::format("{}{}", name, suffix));
+  const size_t words = split_words(value, kWordSeparators).size();
+  size_t word = 0;
+  return with_words_changed(value, [&](std::string_view) {
+    return reference_to_secret(fmt::format("{}:{}/{}{}", name, ++word, words, suffix));
+  });
+}
+
 // The longest come first, because a URL may hold the password of another variable.
 std::multimap<size_t, PrivateWords, std::greater<>> all_private_words() {
   std::multimap<size_t, PrivateWords, std::greater<>> all;
-  for (const auto& [name, value] : known_secrets().values) {
-    if (!is_distinctive(value) || is_in_public_text(value)) continue;
-    PrivateWords words{.real = split_words(value, kWordSeparators),
-                       .stored = split_words(references_to_words(name, value), kWordSeparators)};
+  const auto add = [&](const std::string& name, const std::string& value, std::string_view suffix) {
+    if (!is_distinctive(value) || is_in_public_text(value)) return;
+    PrivateWords words{
+        .real = split_words(value, kWordSeparators),
+        .stored = split_words(references_with_suffix(name, value, suffix), kWordSeparators)};
     if (!words.real.empty() && words.real.size() == words.stored.size())
       all.emplace(value.size(), std::move(words));
+  };
+  for (const auto& [name, value] : known_secrets().values) {
+    add(name, value, "");
+    // Scenarios hold paths in their normal form.
+    const std::string path = normalised_path(value);
+    if (path != value && !is_in_public_text(value)) add(name, path, kAsPath);
   }
   for (const auto& [real, stored] : known_secrets().plain_words)
     all.emplace(real.size(), PrivateWords{.real = {real}, .stored = {stored}, .is_plain = true});
@@ -274,9 +366,14 @@ void mask_word_of_value(const SecretReference& reference, const std::string& val
 }  // namespace
 
 void mask_secret(const std::string& name, const std::string& secret) {
-  if (!is_distinctive(secret) || known_secrets().made_up.contains(secret)) return;
+  const auto is_alphanumeric = [](unsigned char c) { return std::isalnum(c) != 0 || c > 127; };
+  if (known_secrets().made_up.contains(secret)) return;
+  if (!is_distinctive(secret) &&
+      (is_switch_or_small_number(secret) || std::ranges::none_of(secret, is_alphanumeric)))
+    return;
   add_made_up_value(name, secret);
-  add_forms(name, secret);
+  if (is_distinctive(secret)) return add_forms(name, secret);
+  known_secrets().short_secrets[secret] = {name, known_secrets().made_up.at(secret)};
 }
 
 void remember_secret_file(const std::string& path, std::string_view content) {
@@ -301,7 +398,30 @@ void remember_secrets(const Variables& variables) {
 
 void remember_secret(const std::string& name, const std::string& value) {
   known_secrets().values[name] = value;
-  mask_secret(name, value);
+  // A short value that is private only by its origin may as well be ordinary text.
+  if (is_distinctive(value)) mask_secret(name, value);
+  for (const std::string& secret : secret_parts(name, value)) {
+    if (!is_distinctive(secret)) mask_secret(name, secret);
+  }
+}
+
+std::string remember_under_free_name(const std::string& name, const std::string& secret) {
+  std::string unique = name;
+  for (int number = 2; value_of_secret(unique).value_or(secret) != secret; ++number)
+    unique = fmt::format("{}__{}", name, number);
+  known_secrets().values[unique] = secret;
+  mask_secret(unique, secret);
+  resolved(references_to_words(unique, secret));
+  return unique;
+}
+
+Variables short_secret_variables() {
+  Variables variables = known_secrets().values;
+  std::erase_if(variables, [](const auto& variable) {
+    return !known_secrets().short_secrets.contains(variable.second) ||
+           is_public_word(variable.second);
+  });
+  return variables;
 }
 
 std::string remember_among(Variables& named, const std::string& name, const std::string& value) {
@@ -327,20 +447,14 @@ void make_public(const std::string& name) {
   });
 }
 
-bool knows_secrets() { return !known_secrets().values.empty() || !known_secrets().forms.empty(); }
+bool knows_secrets() { return !known_secrets().values.empty() || !known_secrets().made_up.empty(); }
 
-std::string masked(std::string text) {
-  find_secrets(text, [&](size_t at, std::string_view made_up, const std::string& /*name*/) {
-    std::fill_n(text.begin() + static_cast<ptrdiff_t>(at), made_up.size(), '*');
-  });
-  return text;
-}
+std::string masked(std::string text) { return masked_as(std::move(text), TextKind::kAny); }
+std::string masked_quote(std::string text) { return masked_as(std::move(text), TextKind::kQuote); }
 
-std::string disguised(std::string text) {
-  find_secrets(text, [&](size_t at, std::string_view made_up, const std::string& /*name*/) {
-    made_up.copy(text.data() + at, made_up.size());
-  });
-  return text;
+std::string disguised(std::string text) { return disguised_as(std::move(text), TextKind::kAny); }
+std::string disguised_quote(std::string text) {
+  return disguised_as(std::move(text), TextKind::kQuote);
 }
 
 std::set<std::string> secrets_in(std::string_view text) {
@@ -350,18 +464,20 @@ std::set<std::string> secrets_in(std::string_view text) {
   return names;
 }
 
+std::set<std::string> short_secrets_in(std::string_view text) {
+  std::set<std::string> names;
+  for (const auto& [word, secret] : known_secrets().short_secrets) {
+    if (has_word(text, word) && !is_public_word(word)) names.insert(secret.name);
+  }
+  return names;
+}
+
 std::string reference_to_secret(std::string_view name) {
   return std::string(kReferenceStart).append(name) + '@';
 }
 
 std::string references_to_words(std::string_view name, std::string_view value) {
-  if (value.find_first_of(kWordSeparators) == std::string_view::npos)
-    return reference_to_secret(name);
-  const size_t words = split_words(value, kWordSeparators).size();
-  size_t word = 0;
-  return with_words_changed(value, [&](std::string_view) {
-    return reference_to_secret(fmt::format("{}:{}/{}", name, ++word, words));
-  });
+  return references_with_suffix(name, value, "");
 }
 
 std::string concealed(std::string_view text) {
@@ -394,7 +510,7 @@ std::string resolved(std::string_view text) {
           part->find_first_of(kWordSeparators) != std::string::npos)
         return std::optional<std::string>();
       remember_secret(reference.name, *value);
-      mask_word_of_value(reference, *value);
+      if (!reference.is_path) mask_word_of_value(reference, *value);
       has_plain_value |= !is_distinctive(*value);
       return part;
     });
@@ -425,8 +541,11 @@ std::string with_made_up_values(std::string_view text) {
   return with_references_replaced(text, [](const SecretReference& reference) {
     const std::optional<std::string> value = value_of_secret(reference.name);
     if (!value) return value;
-    // A value that is not distinctive has no masks, and of another only a part may have them.
-    const std::string made_up = disguised(*value);
+    // A short value that is no secret has no masks, and of another only a part may have them.
+    const auto short_secret = known_secrets().short_secrets.find(*value);
+    const std::string made_up = short_secret == known_secrets().short_secrets.end()
+                                    ? disguised(*value)
+                                    : short_secret->second.made_up;
     std::optional<std::string> part = part_of_value(
         reference, made_up != *value ? made_up : made_up_like(*value, reference.name));
     if (part && part->find_first_of(kWordSeparators) != std::string::npos) part.reset();

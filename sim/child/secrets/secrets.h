@@ -26,6 +26,9 @@ void remember_secret(const std::string& name, const std::string& value);
 // Does the same, and adds the value to `named`. Returns its name there, which is NAME__2 or the
 // like if `named` has another value for `name`.
 std::string remember_among(Variables& named, const std::string& name, const std::string& value);
+// Does the same for a secret. Returns `name`, or a similar name if that variable has
+// another value.
+std::string remember_under_free_name(const std::string& name, const std::string& secret);
 // Masks a secret that is no variable's value.
 void mask_secret(const std::string& name, const std::string& secret);
 // The file at the canonical `path` is declared as a secret. Masks its `content`.
@@ -38,6 +41,9 @@ bool is_in_public_text(std::string_view part);
 // The value of this remembered variable is public after all.
 void make_public(const std::string& name);
 
+// The remembered variables whose whole value is a secret that is not distinctive.
+Variables short_secret_variables();
+
 // True if anything would be masked or concealed.
 bool knows_secrets();
 
@@ -45,13 +51,19 @@ bool knows_secrets();
 
 // `text` with an asterisk for each byte of a distinctive secret, or of 16 bytes of one. It also
 // finds them in base64, and escaped for URLs, JSON or XML. The length stays, so `text` may be a
-// serialized message.
+// serialized message. Any other secret is masked as a whole word, unless Seedbed uses that word.
 std::string masked(std::string text);
+// The same for one text that may quote a program, and has none of a format's own words. It also
+// masks the words that Seedbed uses, unless `text` is only a name or a path.
+std::string masked_quote(std::string text);
 // The same with made-up letters and digits. Equal secrets stay equal and different ones different,
 // so a checker comes to the same result.
 std::string disguised(std::string text);
-// The names of the variables whose secrets masked() would find.
+std::string disguised_quote(std::string text);
+// The names of the variables whose distinctive secrets masked() would find.
 std::set<std::string> secrets_in(std::string_view text);
+// The same for the short secrets that are whole words of `text`.
+std::set<std::string> short_secrets_in(std::string_view text);
 
 // --- Texts that are run again ---
 //

@@ -6,17 +6,20 @@
 #include "sim/child/quoted_word.h"
 #include "sim/child/secrets/secret_rules.h"
 #include "sim/child/secrets/secrets.h"
-#include "sim/compose/secrets/secret_replacements.h"
+#include "sim/child/secrets/short_secrets.h"
 
 namespace seedbed::compose_file {
 
-bool PrivateValues::is_public_file(const std::filesystem::path& file) const {
-  if (!hides_) return false;
+bool is_tracked_by_git(const std::filesystem::path& file) {
   std::error_code ignored;  // a tracked link may lead to a private file
   const std::filesystem::path real = weakly_canonical(file, ignored);
   const std::string line =
       "git -c core.fsmonitor=false --literal-pathspecs ls-files --error-unmatch -- ";
   return run_tool({line + as_one_word(real.filename().string()), real.parent_path()}).has_succeeded;
+}
+
+bool PrivateValues::is_public_file(const std::filesystem::path& file) const {
+  return hides_ && is_tracked_by_git(file);
 }
 
 PrivateValues::PrivateValues(std::vector<std::string> public_names, std::string public_text)

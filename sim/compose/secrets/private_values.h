@@ -13,6 +13,9 @@
 
 namespace seedbed::compose_file {
 
+// Blocks while git answers. False without git.
+bool is_tracked_by_git(const std::filesystem::path& file);
+
 class PrivateValues {
  public:
   // Hides nothing, and only counts uses.

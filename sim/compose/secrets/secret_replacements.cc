@@ -1,23 +1,12 @@
 #include "sim/compose/secrets/secret_replacements.h"
 
 #include <algorithm>
-#include <cctype>
 
 #include "sim/child/secrets/secret_rules.h"
 #include "sim/child/secrets/secrets.h"
+#include "sim/child/secrets/short_secrets.h"
 
 namespace seedbed::compose_file {
-
-bool has_word(std::string_view text, std::string_view word) {
-  const auto continues = [&](size_t at) {
-    return at < text.size() &&
-           (std::isalnum(static_cast<unsigned char>(text[at])) != 0 || text[at] == '_');
-  };
-  for (size_t at = 0; (at = text.find(word, at)) != std::string_view::npos; ++at) {
-    if (!continues(at - 1) && !continues(at + word.size())) return true;
-  }
-  return false;
-}
 
 std::string SecretReplacements::take(const std::string& name, std::string value) {
   if (!is_second_reading_) {

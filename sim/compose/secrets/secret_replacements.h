@@ -14,9 +14,6 @@
 
 namespace seedbed::compose_file {
 
-// True if `word` occurs in `text` at a place where no letter or digit continues it.
-bool has_word(std::string_view text, std::string_view word);
-
 class SecretReplacements {
  public:
   // The lists of `x-seedbed.secrets`.

@@ -3,14 +3,19 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <fstream>
+#include <sstream>
 
+#include "sim/child/host/project.h"
 #include "sim/child/secrets/gate.h"
 #include "sim/child/secrets/secrets.h"
+#include "sim/child/secrets/short_secrets.h"
 #include "sim/core/join.h"
 #include "sim/driver/files/bundles.h"
 #include "sim/driver/files/output_file.h"
 #include "sim/driver/load/named_programs.h"
 #include "sim/driver/replay/prepared_replay.h"
+#include "sim/explore/reproducer.pb.h"
 #include "sim/explore/reproducer/replay/byte_comparison.h"
 #include "sim/explore/reproducer/replay/manifest.h"
 #include "sim/explore/reproducer/replay/program_paths.h"
@@ -96,6 +101,35 @@ container::Census census_of(const Scenario& scenario, const HostUses& uses,
   return census;
 }
 
+// The names that the run's own files or its command mention are the likely ones.
+std::string advice_on_variables(const PackedVariables& variables, const Scenario& scenario,
+                                const HostUses& uses) {
+  std::string own_text = to_text(scenario);
+  const std::string project = project_of(scenario);
+  for (const auto& [path, use] : uses) {
+    if (std::error_code ignored; use >= HostUse::kContent && lies_in(path, project) &&
+                                 std::filesystem::is_regular_file(path, ignored))
+      own_text += (std::ostringstream() << std::ifstream(path).rdbuf()).str();
+  }
+  std::vector<std::string> names;
+  for (const std::set<std::string>* set : {&variables.made_up, &variables.left_out})
+    names.insert(names.end(), set->begin(), set->end());
+  const auto others = std::ranges::stable_partition(
+      names, [&](const auto& name) { return has_word(own_text, name); });
+  if (others.size() < names.size()) names.erase(others.begin(), others.end());
+  if (names.empty()) return "";
+  return ". If it needs the real value of a variable, name that with --allow: " +
+         join_first(names, 10);
+}
+
+// The project, and the temporary folder with what a suite has built.
+std::vector<std::string> own_folders_of(const Reproducer& reproducer) {
+  std::vector<std::string> folders{project_of(reproducer.scenario)};
+  if (const auto& build = reproducer.origin.build; build != nullptr && !build->folder().empty())
+    folders.push_back(HostView().canonical(build->folder()).value_or(""));
+  return folders;
+}
+
 }  // namespace
 
 PackReport pack_bundle(const StoredReproducer& stored, const std::string& path,
@@ -108,7 +142,7 @@ PackReport pack_bundle(const StoredReproducer& stored, const std::string& path,
       throw ConfigError(fmt::format("--include {}: there is no such file", included));
   }
   PackReport report{.path = path};
-  OutputFile file(report.path, OutputFile::Content::kVerbatim);
+  OutputFile file(report.path, OutputKind::kBundle, OutputFile::Content::kVerbatim);
   require_servers(reproducer.scenario, stored.path);
   detach_from_checkout(reproducer);
   report.variables = variables_to_pack(reproducer.scenario, choices);
@@ -124,25 +158,21 @@ PackReport pack_bundle(const StoredReproducer& stored, const std::string& path,
   if (!shows(result, reproducer)) {
     throw ConfigError(
         fmt::format("{} does not end as recorded on this machine; `replay` says why{}", stored.path,
-                    report.variables.made_up.empty()
-                        ? ""
-                        : ". If it needs the real value of a secret, name that with --allow: " +
-                              join_with(report.variables.made_up, ", ")));
+                    advice_on_variables(report.variables, reproducer.scenario, uses)));
   }
   report.is_recorded_run = result.trace_hash == recorded_hash;
 
   container::Census census = census_of(reproducer.scenario, uses, choices);
-  leave_out_password_hashes(census, choices);
   census.variables = report.variables.values;
-  report.outside_files = screen_files(census, project_of(reproducer.scenario), choices);
+  report.screened = screen_files(census, own_folders_of(reproducer), choices);
   report.files =
       census.read_in_images.size() +
       std::ranges::count_if(census.files, [](const auto& one) { return one.second.is_read; });
   report.needed_variables = referenced_secrets(concealed_fields(to_text(reproducer.scenario)));
-  container::write_bundle(to_text(reproducer), census,
-                          [&](std::string_view bytes) { file.write(bytes); });
+  const std::string text = to_text(reproducer);
+  report.held_secrets = screen_secrets(text, census, report.variables, choices);
+  container::write_bundle(text, census, [&](std::string_view bytes) { file.write(bytes); });
   file.commit();
-  report.held_secrets = secrets_in_bundle(path, report.variables);
 
   use_bundle(path, {}, reproducer.scenario);
   Runner runner;

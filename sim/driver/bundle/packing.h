@@ -18,8 +18,8 @@ struct PackReport {
   bool is_same_run = false;      // and that from the bundle
   bool is_same_failure = false;
   PackedVariables variables = {};
-  std::vector<std::string> outside_files = {};  // see screen_files()
-  std::vector<std::string> held_secrets = {};   // see secrets_in_bundle()
+  ScreenedFiles screened = {};
+  std::vector<std::string> held_secrets = {};   // see screen_secrets()
   std::set<std::string> needed_variables = {};  // the scenario has only references to their values
 };
 

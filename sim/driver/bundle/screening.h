@@ -13,28 +13,34 @@ namespace seedbed {
 // What the user wants in a bundle beyond the rules.
 struct PackChoices {
   std::vector<std::string> included;  // further files and folders
-  std::vector<std::string> allowed;   // secret files and variables
+  std::vector<std::string> allowed;   // files and variables, also secret ones
 };
 
 struct PackedVariables {
-  Variables values;                    // of those that the programs and checkers may need
+  Variables values;                    // of those that are harmless, named or made up
   std::set<std::string> made_up;       // the names of the secrets that were replaced
   std::set<std::string> real_secrets;  // and of those that the user has allowed
+  std::set<std::string> left_out;      // the names of the other variables
 };
 PackedVariables variables_to_pack(const Scenario& scenario, const PackChoices& choices);
 
-// Marks the host's files of password hashes as absent, unless `choices` name them. Perl reads them
-// whenever it looks up a user as root, so a refusal would hinder many harmless bundles.
-void leave_out_password_hashes(container::Census& census, const PackChoices& choices);
+struct ScreenedFiles {
+  std::vector<std::string> outside;   // neither the project's, nor installed
+  std::vector<std::string> left_out;  // outside of the project, and not readable by other users
+};
 
-// Returns the files that are neither the project's, nor installed. Throws ConfigError if the bundle
-// would hold a key, an env file or a dot file of a home folder that `choices` do not name.
-std::vector<std::string> screen_files(const container::Census& census, const std::string& project,
-                                      const PackChoices& choices);
+// Marks the files that are left out as absent. `own_folders` are the project and its builds. Throws
+// ConfigError if the bundle would hold a key, an env file or a dot file of a home folder that
+// `choices` do not name.
+ScreenedFiles screen_files(container::Census& census, const std::vector<std::string>& own_folders,
+                           const PackChoices& choices);
 
-// Blocks. Searches all of the finished bundle at `path`, and returns the places that hold secrets:
-// "PATH (NAME)", the path of a key, or "the variable NAME".
-std::vector<std::string> secrets_in_bundle(const std::string& path,
-                                           const PackedVariables& variables);
+// Blocks. Searches all that the bundle would hold, and returns the places of the secrets that
+// `choices` allow: "PATH (NAME)", the path of a key, or "the variable NAME". Throws ConfigError if
+// there is any other.
+std::vector<std::string> screen_secrets(const std::string& reproducer,
+                                        const container::Census& census,
+                                        const PackedVariables& variables,
+                                        const PackChoices& choices);
 
 }  // namespace seedbed

@@ -121,7 +121,16 @@ explore::ExampleSearch search_examples(const Scenario& scenario,
   job.on_finding = [&](const Scenario& found, const WatchedSearch& so_far) {
     const RecordedTrial run = record_from_start(found, job, context);
     if (confirms_finding(run)) {
-      options.on_finding(add_confirmed(*run.reproducer, so_far.summary.trials(), search));
+      explore::ExampleFinding& finding =
+          add_confirmed(*run.reproducer, so_far.summary.trials(), search);
+      const auto store_so_far = [&] {
+        explore::ExampleSearch partial = search;
+        copy_summary(so_far, partial);
+        options.store(partial);
+      };
+      store_so_far();
+      options.on_finding(finding);
+      if (!finding.file().empty()) store_so_far();
     } else if (!context.interrupted()) {
       search.add_unrepeated(
           fmt::format("a trial of {} failed in the search, but its run from the start {}",

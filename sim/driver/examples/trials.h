@@ -40,6 +40,8 @@ struct ExampleSearchOptions {
   std::function<void(std::string_view work)> show = [](std::string_view) {};
   // Told of each finding as soon as a run from the start has confirmed it.
   std::function<void(explore::ExampleFinding& finding)> on_finding = [](auto&) {};
+  // Gets the search so far just before that, and again just after it.
+  std::function<void(const explore::ExampleSearch& so_far)> store = [](const auto&) {};
 };
 
 // `scenario` has examples, and need not be resolved. Throws ConfigError.

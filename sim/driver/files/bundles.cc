@@ -3,8 +3,8 @@
 #include <fmt/format.h>
 
 #include "sim/child/host/project.h"
+#include "sim/child/temporary_root.h"
 #include "sim/core/join.h"
-#include "sim/driver/files/write_back.h"
 #include "sim/explore/reproducer/replay/manifest.h"
 #include "sim/guest/file_tree.h"
 #include "sim/image/bundle.h"

@@ -8,11 +8,15 @@
 #include <cerrno>
 #include <cstdio>
 #include <cstring>
+#include <filesystem>
+#include <fstream>
+#include <set>
 #include <utility>
 
 #include "sim/child/secrets/secrets.h"
 #include "sim/core/check.h"
 #include "sim/core/host/shortage.h"
+#include "sim/driver/load/files_read.h"
 #include "sim/explore/concealed_trace.h"
 
 namespace seedbed {
@@ -23,7 +27,37 @@ constexpr size_t kBufferBytes = 1 << 18;
 // A signal handler can only find what is static. Of several files, the last to be begun.
 constinit const char* unfinished_file = nullptr;
 
+// By their canonical paths. A command may read such a file, and then replace it.
+std::set<std::filesystem::path>& files_written() {
+  static std::set<std::filesystem::path> files;
+  return files;
+}
+
+std::filesystem::path canonical_file(const std::string& path) {
+  std::error_code ignored;
+  return std::filesystem::canonical(path, ignored);
+}
+
 }  // namespace
+
+std::string objection_to_replacing(const std::string& path, OutputKind kind) {
+  std::error_code ignored;
+  if (kind == OutputKind::kOwn || is_stream_path(path) || !std::filesystem::exists(path, ignored))
+    return "";
+  if (is_noted_input(path) && !files_written().contains(canonical_file(path)))
+    return "this command reads it";
+  std::string head(kOutputHeadBytes, '\0');
+  std::ifstream file(path, std::ios::binary);
+  if (!file) return "it cannot be read";
+  head.resize(static_cast<size_t>(file.read(head.data(), std::ssize(head)).gcount()));
+  return head.empty() || is_of_kind(head, kind) ? "" : fmt::format("it is no {}", name_of(kind));
+}
+
+void require_writable(const std::string& path, OutputKind kind) {
+  // The reader of a named pipe would take the trial for the whole file.
+  if (std::error_code ignored; !std::filesystem::is_fifo(path, ignored))
+    const OutputFile trial(path, kind);
+}
 
 bool is_stream_path(const std::string& path) {
   // These name an open descriptor, which may refer to an ordinary file.
@@ -54,8 +88,16 @@ void OutputAttempts::finish() const {
   if (first_error_) std::rethrow_exception(first_error_);
 }
 
-OutputFile::OutputFile(std::string path, Content content)
-    : path_(std::move(path)), content_(content) {
+void require_replaceable(const std::string& path, OutputKind kind) {
+  const std::string objection = objection_to_replacing(path, kind);
+  if (objection.empty()) return;
+  throw ConfigError(
+      fmt::format("{}: will not be replaced, because {}: name another file", path, objection));
+}
+
+OutputFile::OutputFile(std::string path, OutputKind kind, Content content)
+    : path_(std::move(path)), kind_(kind), content_(content) {
+  require_replaceable(path_, kind_);
   if (is_stream_path(path_)) {
     written_path_ = path_;
     file_ = open(path_.c_str(), O_WRONLY | O_APPEND | O_CLOEXEC);
@@ -109,6 +151,7 @@ void OutputFile::flush(bool is_last) noexcept {
 }
 
 void OutputFile::commit() {
+  require_replaceable(path_, kind_);  // another output may have taken the name
   flush(/*is_last=*/true);
   if (close(file_) != 0 && error_ == 0) error_ = errno;
   file_ = -1;
@@ -117,7 +160,7 @@ void OutputFile::commit() {
     error_ = errno;
   }
   if (unfinished_file == written_path_.c_str()) unfinished_file = nullptr;
-  if (error_ == 0) return;
+  if (error_ == 0) return void(files_written().insert(canonical_file(path_)));
   if (renamed) unlink(written_path_.c_str());
   throw OutputError(fmt::format("{}: could not be written: {}", path_, std::strerror(error_)));
 }

@@ -1,9 +1,10 @@
 // OutputFile: a file that appears under its name only when it is complete.
 //
-//   OutputFile file("failure.trace");     // ConfigError at once if it cannot be written there
-//   file.write(bytes);                    // remembers errors
-//   file.commit();                        // OutputError if something was not written
+//   OutputFile file("failure.trace", OutputKind::kTrace);   // ConfigError if it may not be written
+//   file.write(bytes);                                      // remembers errors
+//   file.commit();                                          // OutputError if one has occurred
 //
+// It replaces no input of the command, and no file of another kind unless that is empty.
 // It is written beside its place under another name, and renamed. What is not an ordinary file
 // (a pipe, /dev/stdout) is written to directly. Secrets are masked, or in a trace made up.
 #pragma once
@@ -13,6 +14,8 @@
 #include <stdexcept>
 #include <string>
 #include <string_view>
+
+#include "sim/driver/files/output_kinds.h"
 
 namespace seedbed {
 
@@ -42,6 +45,13 @@ class OutputAttempts {
   std::exception_ptr first_error_;
 };
 
+// Why an output of that kind may not replace the file `path`; empty if it may, or if there is none.
+std::string objection_to_replacing(const std::string& path, OutputKind kind);
+// Throws ConfigError with that objection.
+void require_replaceable(const std::string& path, OutputKind kind);
+// Throws the ConfigError that an OutputFile would throw, so that a command can refuse early.
+void require_writable(const std::string& path, OutputKind kind);
+
 class OutputFile {
  public:
   enum class Content {
@@ -50,7 +60,7 @@ class OutputFile {
     kVerbatim,
   };
 
-  explicit OutputFile(std::string path, Content content = Content::kMasked);
+  OutputFile(std::string path, OutputKind kind, Content content = Content::kMasked);
   // Removes what was not committed.
   ~OutputFile();
   OutputFile(const OutputFile&) = delete;
@@ -69,6 +79,7 @@ class OutputFile {
 
   std::string path_;
   std::string written_path_;  // where it is until commit()
+  OutputKind kind_;
   Content content_;
   bool is_trace_ = false;
   std::string buffer_;

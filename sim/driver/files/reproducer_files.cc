@@ -3,12 +3,16 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <fstream>
+#include <sstream>
 
 #include "sim/child/secrets/secrets.h"
 #include "sim/core/check.h"
 #include "sim/driver/files/bundles.h"
 #include "sim/driver/files/output_file.h"
+#include "sim/driver/load/files_read.h"
 #include "sim/driver/load/scenario_files.h"
+#include "sim/explore/reproducer/same_failure.h"
 #include "sim/image/bundle_mark.h"
 
 namespace seedbed {
@@ -33,6 +37,7 @@ void make_record_folder(const std::string& folder) {
 
 std::string read_run_file(const std::string& path) {
   if (!container::is_bundle(path)) return read_file(path);
+  note_input(path);
   std::string name;
   for (const char c : std::filesystem::path(path).filename().string())
     name += fmt::format("\\{:03o}", static_cast<uint8_t>(c));
@@ -51,9 +56,25 @@ StoredReproducer read_stored(const std::string& path, std::span<const ProtocolSp
 }
 
 void write_reproducer(const std::string& path, const Reproducer& reproducer) {
-  OutputFile file(path);
+  OutputFile file(path, OutputKind::kReproducer);
   file.write(to_text(reproducer, path));
   file.commit();
+}
+
+std::string place_for_reproducer(const std::filesystem::path& wanted,
+                                 const Reproducer& reproducer) {
+  const std::string fresh = masked(to_text(reproducer, wanted));
+  const auto is_free = [&](const std::string& path) {
+    if (is_stream_path(path)) return path == wanted;
+    if (!objection_to_replacing(path, OutputKind::kReproducer).empty()) return false;
+    const std::string stored = (std::ostringstream() << std::ifstream(path).rdbuf()).str();
+    return stored.empty() || is_superseded({.stored = plain_text(stored), .fresh = fresh});
+  };
+  std::filesystem::path path = wanted;
+  for (int number = 2; !is_free(path); ++number)
+    path.replace_filename(
+        fmt::format("{}-{}{}", wanted.stem().string(), number, wanted.extension().string()));
+  return path;
 }
 
 }  // namespace seedbed

@@ -39,5 +39,8 @@ StoredReproducer read_stored(const std::string& path, std::span<const ProtocolSp
 // Creates or replaces the file `path` atomically. Relative paths of programs are written relative
 // to it. Throws std::runtime_error.
 void write_reproducer(const std::string& path, const Reproducer& reproducer);
+// `wanted`, unless that file has another failure, is an input, or is no reproducer. Otherwise the
+// first of NAME-2.repro, NAME-3.repro and so on that is none of these.
+std::string place_for_reproducer(const std::filesystem::path& wanted, const Reproducer& reproducer);
 
 }  // namespace seedbed

@@ -1,37 +1,13 @@
 #include "sim/driver/files/write_back.h"
 
-#include <cstdlib>
 #include <system_error>
 
 #include "sim/child/temporary_root.h"
-#include "sim/core/host/shortage.h"
 #include "sim/driver/files/output_file.h"
 
 namespace seedbed {
 
 namespace fs = std::filesystem;
-
-namespace {
-
-fs::path make_folder_in(const fs::path& parent) {
-  std::string path = parent / "seedbed-exec-XXXXXX";
-  if (mkdtemp(path.data()) != nullptr) return path;
-  const int error = errno;
-  if (shortage_behind(error) == Shortage::kSpace)
-    throw HostExhausted(describe_shortage(Shortage::kSpace), Shortage::kSpace);
-  throw std::system_error(error, std::generic_category(), "cannot create " + path);
-}
-
-}  // namespace
-
-fs::path make_exec_folder() { return make_folder_in(fs::temp_directory_path()); }
-
-fs::path make_scratch_folder() {
-  std::error_code error;
-  const fs::path root = TemporaryRoot::path(error);
-  if (error) throw std::system_error(error, "cannot use TMPDIR");
-  return make_folder_in(root);
-}
 
 WriteBack::WriteBack(std::vector<fs::path> paths, const fs::path& directory)
     : directory_(fs::weakly_canonical(fs::current_path() / directory)), paths_(std::move(paths)) {

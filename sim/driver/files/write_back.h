@@ -14,11 +14,6 @@
 
 namespace seedbed {
 
-// Creates a folder under TMPDIR that only this user can read. Throws std::system_error.
-std::filesystem::path make_exec_folder();
-// The same for a folder that ends with this command at the latest.
-std::filesystem::path make_scratch_folder();
-
 class WriteBack {
  public:
   // Relative `paths` count from `directory`, which is the command's.

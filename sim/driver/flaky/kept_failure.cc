@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <optional>
 
+#include "sim/child/temporary_root.h"
 #include "sim/driver/files/reproducer_files.h"
-#include "sim/driver/files/write_back.h"
 #include "sim/driver/flaky/plain_tests.h"
 #include "sim/driver/flaky/search.h"
 #include "sim/explore/reproducer.pb.h"

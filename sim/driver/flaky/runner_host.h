@@ -16,6 +16,8 @@
 
 namespace seedbed {
 
+class NativeBuild;
+
 class RunnerHost final : public runners::SuiteHost {
  public:
   struct Options {
@@ -24,15 +26,25 @@ class RunnerHost final : public runners::SuiteHost {
     // of a simulation.
     std::filesystem::path folder = {};
     std::function<void(std::string_view)> warn = [](std::string_view /*sentence*/) {};
+    std::function<void(std::string_view)> note = [](std::string_view /*sentence*/) {};
   };
 
-  explicit RunnerHost(Options options) : options_(std::move(options)) {}
+  explicit RunnerHost(Options options);
+  ~RunnerHost() override;
+  RunnerHost(const RunnerHost&) = delete;
+  RunnerHost& operator=(const RunnerHost&) = delete;
 
   // Splits the launcher from the user's `command`. Throws ConfigError if it cannot run.
   runners::SuiteRequest request_for(const runners::CommandWords& command,
                                     const std::filesystem::path& directory);
 
-  std::string answer_to(const runners::CommandWords& question) override;
+  // The folder with what the build has changed in the project beside its outputs; empty if there is
+  // nothing. The setting shows that to a test.
+  std::string built_files() const;
+  std::string setting_of_built_files() const;
+
+  runners::Answer answer_to(const runners::CommandWords& question) override;
+  void prepare_build(const runners::SuiteRequest& request, runners::BuildOutputs outputs) override;
   std::string build(const runners::CommandWords& tool) override;
   runners::Listing run_listing(const runners::SuiteTest& all) override;
   std::unique_ptr<runners::CallRecorder> make_recorder() override;
@@ -41,10 +53,9 @@ class RunnerHost final : public runners::SuiteHost {
   void warn(const std::string& sentence) override { options_.warn(sentence); }
 
  private:
-  std::string simulated_answer_to(const runners::CommandWords& question) const;
-
   Options options_;
-  std::map<runners::CommandWords, std::string> answers_;
+  std::map<runners::CommandWords, runners::Answer> answers_;
+  std::unique_ptr<NativeBuild> build_;
 };
 
 // Blocks. The runner of that `name`, or without one the runner that recognises the command. Throws

@@ -8,11 +8,11 @@
 #include <set>
 
 #include "sim/child/runtimes.h"
+#include "sim/child/temporary_root.h"
 #include "sim/child/usage_clock.h"
 #include "sim/core/check.h"
 #include "sim/core/stall_event.h"
 #include "sim/driver/cycle.h"
-#include "sim/driver/files/write_back.h"
 #include "sim/driver/flaky/write_order.h"
 #include "sim/explore/reproducer.pb.h"
 #include "sim/explore/reproducer/replay/byte_comparison.h"
@@ -21,6 +21,7 @@
 #include "sim/explore/reproducer/replay/limit_endings.h"
 #include "sim/explore/reproducer/shrink_clock.h"
 #include "sim/explore/twice.h"
+#include "sim/explore/worker_process.h"
 #include "sim/programs/plan/options.pb.h"
 #include "sim/programs/plan/program_plan.h"
 #include "sim/report/text.h"
@@ -68,6 +69,7 @@ class FailureSearch {
     options_.hunt.scenarios = {scenario};
     options_.hunt.judge_coverage = false;
     options_.hunt.until_bug = !options_.keeps_going;
+    if (options_.replaces_record) report_.reproducer = options_.record.value_or("");
   }
 
   CommandResult search() {
@@ -86,6 +88,13 @@ class FailureSearch {
     return std::move(report_);
   }
 
+  std::string keep_seed(uint64_t seed) {
+    RunResult result;
+    const Reproducer whole = record(cycle_.runner(), scenario_, seed, context_.revision, &result);
+    if (classify(result.verdict) == SearchOutcome::kFinding) keep(whole);
+    return report_.reproducer;
+  }
+
   const std::vector<CampaignFinding>& findings() const { return hunted_.findings; }
   // What remains of --time after the seeds.
   std::optional<std::chrono::milliseconds> time_left() const { return time_left_; }
@@ -94,6 +103,15 @@ class FailureSearch {
   void run_seeds() {
     CampaignOptions covered = options_.hunt;
     own_inputs(covered.scenarios.front()).block_watcher = options_.coverage;
+    bool has_kept = !options_.keeps_going;
+    covered.progress = [&](const CampaignResult& so_far) {
+      const auto first = std::ranges::find_if(so_far.findings, tells_of_a_bug);
+      if (first == so_far.findings.end() || std::exchange(has_kept, true)) return;
+      // The hunt may go on for long. This process must have no runner while it forks workers.
+      report_.reproducer =
+          last_message_of([&](const MessageSocket& parent) { parent.send(keep_seed(first->seed)); },
+                          context_.interrupted);
+    };
     time_left_ = covered.time;
     hunted_ = hunt_within(time_left_, cycle_, covered);
     report_.runs = hunted_.runs;
@@ -135,6 +153,7 @@ class FailureSearch {
 
   void report_difference(const std::string& what) {
     report_.outcome = SearchOutcome::kNondeterminism;
+    options_.kept.withdraw(std::exchange(report_.reproducer, ""));
     report_.headline = fmt::format("seed {} does not repeat: it {}", *report_.seed, what);
     std::string cause = difference_when_run_again(cycle_.runner(), scenario_, report_.run->result);
     if (cause.empty()) cause = doubt_about_rdrand(scenario_, report_.run->result);
@@ -186,16 +205,16 @@ class FailureSearch {
     if (!sentence.empty()) report_.notes.push_back(sentence);
   }
 
-  // Nothing if none is wanted, or if the failure does not repeat.
+  // Nothing if the failure does not repeat.
   std::optional<Reproducer> reproducer_of(const CampaignFinding& finding) {
     const bool shrinks = options_.shrinks && is_worth_shrinking(finding) && !context_.interrupted();
-    if (!shrinks && !options_.record) return std::nullopt;
     if (shrinks) context_.announce(fmt::format("shrinking the run of seed {}", finding.seed));
     std::optional<Reproducer> whole =
         cycle_.confirm(finding, scenario_, Cycle::Comparison::kOfVerdicts).reproducer;
     if (!whole) return std::nullopt;
     report_.is_shrunk = size_of(*whole).faults == 0;
     if (!shrinks || report_.is_shrunk) return whole;
+    keep(*whole);
     // The experiments with the remaining stalls get at least a third of the time.
     const ShrinkTime& time = options_.shrink_time;
     Shrunk shrunk = cycle_.shrink(
@@ -231,8 +250,9 @@ class FailureSearch {
     auto finding = std::make_shared<explore::ExecFinding>();
     finding->set_kind(to_string(report_.kind.value_or(FailureKind::kUndecided)));
     // Which later seeds have run depends on the workers.
-    const uint64_t own = options_.keeps_going ? report_.runs / report_.failing_seeds.size()
-                                              : reproducer.seed - options_.hunt.first_seed + 1;
+    const uint64_t own = options_.keeps_going && !report_.failing_seeds.empty()
+                             ? report_.runs / report_.failing_seeds.size()
+                             : reproducer.seed - options_.hunt.first_seed + 1;
     finding->set_seeds_per_failure(std::max(options_.seeds_per_failure, own));
     if (!options_.prints_ids || reproducer.diagnosis.test.empty())
       finding->mutable_test()->Assign(options_.tests.begin(), options_.tests.end());
@@ -241,17 +261,22 @@ class FailureSearch {
 
   // By default the file is not in the command's directory, where it could change the next run.
   void keep(Reproducer reproducer) {
-    reproducer.about = report_.headline;
+    reproducer.about = fmt::format("seed {} fails: {}", reproducer.seed, reproducer.message);
     reproducer.origin.build = options_.build;
     reproducer.origin.finding = finding_for_regress(reproducer);
+    std::string& path = report_.reproducer;
     try {
-      const std::string path =
-          options_.record
-              ? std::filesystem::absolute(*options_.record)
-              : make_exec_folder() / fmt::format("{}{}", reproducer.seed, kReproducerSuffix);
-      Cycle::keep(reproducer, path);
-      report_.reproducer = path;
+      if (!path.empty()) {
+        write_reproducer(path, reproducer);
+      } else if (options_.record) {
+        path = Cycle::keep(reproducer, std::filesystem::absolute(*options_.record));
+      } else {
+        path = Cycle::keep(reproducer, make_exec_folder() /
+                                           fmt::format("{}{}", reproducer.seed, kReproducerSuffix));
+      }
+      options_.kept.on_kept(options_.name, reproducer, path);
     } catch (const std::runtime_error& error) {  // the failure must be reported in any case
+      if (!path.empty() || !report_.record_failure.empty()) return;
       report_.record_failure = fmt::format("The reproducer was not kept: {}", error.what());
       report_.notes.push_back(report_.record_failure);
     }
@@ -374,8 +399,7 @@ class OtherFailures {
       CommandResult other = FailureSearch(scenario_, options_for(finding), context_).search();
       // A race may end in the same assertion as a timeout.
       if (tight_.contains(name) && other.kind != FailureKind::kRace) {
-        std::error_code ignored;
-        std::filesystem::remove(other.reproducer, ignored);
+        options_.kept.withdraw(other.reproducer);
         continue;
       }
       other.max_stall_ms = max_stall_ms_;
@@ -389,6 +413,7 @@ class OtherFailures {
     FailureSearchOptions options{.hunt = options_.hunt,
                                  .shrinks = options_.shrinks && number <= kMaxExplainedFailures,
                                  .shrink_time = options_.shrink_time,
+                                 .kept = options_.kept,
                                  .seeds_per_failure = first_.runs,
                                  .tests = options_.tests,
                                  .prints_ids = options_.prints_ids};
@@ -429,6 +454,16 @@ CommandResult search_for_failure(const Scenario& scenario, const FailureSearchOp
   search.reset();  // the next runner needs the address of its stacks
   OtherFailures(first, scenario, rest, context).search(findings);
   return first;
+}
+
+void KeptFailures::withdraw(const std::string& file) const {
+  if (std::error_code ignored; !file.empty() && std::filesystem::remove(file, ignored))
+    on_withdrawn(file);
+}
+
+std::string keep_failing_seed(const Scenario& scenario, uint64_t seed,
+                              const FailureSearchOptions& options, const DriverContext& context) {
+  return FailureSearch(scenario, options, context).keep_seed(seed);
 }
 
 CommandResult run_command_once(const Scenario& scenario, uint64_t seed, const run::Script* script,

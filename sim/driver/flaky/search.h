@@ -37,6 +37,17 @@ struct CommandResult {
   std::vector<CommandResult> others;  // the hunt's different failures
 };
 
+// Learns of the reproducers that a search writes. Any worker process may call it.
+struct KeptFailures {
+  // Removes a reproducer that has turned out to show no failure of its own. `file` may be empty.
+  void withdraw(const std::string& file) const;
+
+  // It is called again when a smaller run replaces the file.
+  std::function<void(const std::string& test, const Reproducer& kept, const std::string& file)>
+      on_kept = [](const auto&...) {};
+  std::function<void(const std::string& file)> on_withdrawn = [](const auto&) {};
+};
+
 struct FailureSearchOptions {
   CampaignOptions hunt;      // the seeds, the workers and the limits
   bool keeps_going = false;  // after the first failing seed
@@ -44,6 +55,9 @@ struct FailureSearchOptions {
   bool seeks_others = true;
   ShrinkTime shrink_time = {};  // for each failure, with the experiments that tell its kind
   std::optional<std::string> record = {};  // the reproducer's path; none: a new temporary folder
+  bool replaces_record = false;            // that file has an earlier run of this failure
+  KeptFailures kept = {};
+  std::string name = "exec";                             // of the test, for `kept`
   std::shared_ptr<const explore::TestBuild> build = {};  // for the reproducer; may be null
   // For the reproducer too: how rare the failure is, if another hunt has shown that, and the tests
   // that the command runs, unless the diagnosis of its failure can name the one that matters.
@@ -57,6 +71,12 @@ struct FailureSearchOptions {
 // Blocks, and forks.
 CommandResult search_for_failure(const Scenario& scenario, const FailureSearchOptions& options,
                                  const DriverContext& context);
+
+// Blocks for one run. Writes the reproducer of a seed that has failed, as search_for_failure()
+// would without shrinking. Returns its path; empty if the seed passes now, or if nothing can be
+// written.
+std::string keep_failing_seed(const Scenario& scenario, uint64_t seed,
+                              const FailureSearchOptions& options, const DriverContext& context);
 
 // Blocks. One run, without a search. `script` may be null.
 CommandResult run_command_once(const Scenario& scenario, uint64_t seed, const run::Script* script,

@@ -27,8 +27,10 @@
 #include "sim/guest/file_tree.h"
 #include "sim/guest/guest.h"
 #include "sim/guest/run_state.h"
+#include "sim/programs/supervision.pb.h"
 #include "sim/run/plan/subject.h"
 #include "sim/run/roles/composer_role.h"
+#include "sim/run/roles/option_value.h"
 #include "sim/run/roles/program_roles.h"
 #include "sim/run/run.h"
 
@@ -131,11 +133,36 @@ std::vector<std::string> inherited_variables(const Scenario& scenario) {
   return variables;
 }
 
+bool has_recorded_obstacle(const Scenario& scenario) {
+  const google::protobuf::Message& options = *scenario.options;
+  const auto* const field = options.GetDescriptor()->FindFieldByName("supervision");
+  if (field == nullptr) return false;
+  const google::protobuf::Message& settings = options.GetReflection()->GetMessage(options, field);
+  return settings.GetReflection()->HasField(settings,
+                                            settings.GetDescriptor()->FindFieldByName("obstacle"));
+}
+
 }  // namespace
 
 void note_obstacle(Scenario& scenario) {
   if (subject_of(scenario).is_users_code && !guest::support().obstacle.empty())
     set_field(scenario, "options.supervision.obstacle=" + guest::support().obstacle);
+}
+
+void note_real_files(const Scenario& scenario, const DriverContext& context) {
+  const TestSubject& subject = subject_of(scenario);
+  if (!subject.is_users_code || subject.has_own_io) return;
+  const auto is_process = [](const NamedCommand& named) {
+    return !named.command.line.empty() && !is_shared_object({named.command.line, ""});
+  };
+  if (std::ranges::none_of(commands_of(scenario.data), is_process)) return;
+  using maelstrom::wire::Supervision;
+  const int level = option_value(scenario, {"supervision", "level"});
+  if (scenario.data.real_time() || !guest::support().obstacle.empty() ||
+      has_recorded_obstacle(scenario) ||
+      (level != Supervision::AUTO && level != Supervision::SUPERVISED))
+    context.note(
+        "the programs run without the supervisor, so the files that they write are not private");
 }
 
 std::optional<std::string> hash_of_program(const Scenario& scenario) {

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/driver/driver_context.h"
 #include "sim/run/scenario.h"
 
 namespace seedbed {
@@ -12,6 +13,10 @@ namespace seedbed {
 // Notes in a scenario with a command if the supervisor cannot run here. Its reproducers and traces
 // then replay without the supervisor everywhere.
 void note_obstacle(Scenario& scenario);
+
+// Says so in a note if the scenario's programs run without the supervisor, which keeps their files
+// private.
+void note_real_files(const Scenario& scenario, const DriverContext& context);
 
 // A hash of the files that the scenario's program consists of: those that it opens in a trial run
 // under the supervisor, and their neighbours of the same kind. Nothing if there is no supervisor.

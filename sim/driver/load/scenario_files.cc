@@ -14,6 +14,7 @@
 #include "sim/core/check.h"
 #include "sim/core/join.h"
 #include "sim/core/strings.h"
+#include "sim/driver/load/files_read.h"
 #include "sim/history/formats/encoding.h"
 #include "sim/run/suggest.h"
 
@@ -155,6 +156,7 @@ std::string read_file(const fs::path& path) {
     const int error = fs::is_directory(path, ignored) ? EISDIR : errno;
     throw ConfigError(fmt::format("{}: cannot be read: {}", path.string(), std::strerror(error)));
   }
+  note_input(path);
   std::string content{std::istreambuf_iterator<char>(file), std::istreambuf_iterator<char>()};
   if (file.bad()) throw ConfigError(fmt::format("{}: cannot be read to its end", path.string()));
   return content;

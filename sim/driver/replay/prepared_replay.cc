@@ -1,6 +1,9 @@
 #include "sim/driver/replay/prepared_replay.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
+#include <set>
 
 #include "sim/child/secrets/secrets.h"
 #include "sim/core/check.h"
@@ -9,6 +12,7 @@
 #include "sim/driver/flaky/suite/rebuild.h"
 #include "sim/driver/load/named_programs.h"
 #include "sim/driver/load/named_secrets.h"
+#include "sim/driver/load/program_files.h"
 #include "sim/driver/replay/present_scenario.h"
 #include "sim/explore/concealed_trace.h"
 #include "sim/explore/reproducer/replay/program_paths.h"
@@ -46,7 +50,7 @@ void turn_to_present_code(PreparedReplay& ready, const std::string& path,
   Reproducer& reproducer = ready.reproducer;
   const bool was_packed = !std::exchange(reproducer.bundle, "").empty();
   if (was_packed) move_into_checkout(reproducer, path);
-  const Rebuilt rebuilt = rebuild_test(reproducer);
+  const Rebuilt rebuilt = rebuild_test(reproducer, context);
   if (rebuilt == Rebuilt::kOtherBinary)
     ready.known_changes.emplace_back("the test's binary has changed");
   const bool is_built = rebuilt == Rebuilt::kSameBinary || rebuilt == Rebuilt::kOtherBinary;
@@ -75,7 +79,7 @@ void turn_to_present_code(PreparedReplay& ready, const std::string& path,
 }
 
 // A suite's test keeps its old binary if that is still there, and is still right or is wanted.
-void choose_binary(PreparedReplay& ready, bool wants_present_code) {
+void choose_binary(PreparedReplay& ready, bool wants_present_code, const DriverContext& context) {
   if (ready.reproducer.origin.build == nullptr) return;
   const bool is_lost = has_lost_binary(ready.reproducer);
   const std::string is_old = "the test ran as it was last built, and not with later edits";
@@ -85,24 +89,35 @@ void choose_binary(PreparedReplay& ready, bool wants_present_code) {
   }
   try {
     Reproducer rebuilt = ready.reproducer;
-    const bool has_changed = rebuild_test(rebuilt) == Rebuilt::kOtherBinary;
+    const bool has_changed = rebuild_test(rebuilt, context) == Rebuilt::kOtherBinary;
     if (has_changed) ready.known_changes.emplace_back("the test's binary has changed");
-    if (is_lost || has_changed) ready.reproducer = std::move(rebuilt);
+    const bool has_other_files =
+        built_files_of(rebuilt.scenario) != built_files_of(ready.reproducer.scenario);
+    if (is_lost || has_changed || has_other_files) ready.reproducer = std::move(rebuilt);
   } catch (const ConfigError& error) {
     if (is_lost) throw;
     ready.remark = is_old + ", because " + error.what();
   }
 }
 
-// Learns the private values from where the recording had them, and reads the reproducer again.
-Reproducer with_private_values(const StoredReproducer& stored, bool asks_test_tool,
+// Learns the private values from where the recording had them, and reads the reproducer again. A
+// suite's command is asked only if it has to run in any case. `repeat` may be null.
+Reproducer with_private_values(const StoredReproducer& stored, const RepeatRecordedRun* repeat,
                                const DriverContext& context) {
   Reproducer reproducer = stored.reproducer;
   // Loading a Compose file teaches this process the values of its env files.
   remark_on_scenario(reproducer, context);
-  if (asks_test_tool && reproducer.origin.build != nullptr && reproducer.bundle.empty() &&
-      !missing_secrets(to_text(reproducer.scenario)).empty())
-    rebuild_test(reproducer);
+  const std::set<std::string> missing = missing_secrets(to_text(reproducer.scenario));
+  if (repeat != nullptr && reproducer.origin.build != nullptr && reproducer.bundle.empty() &&
+      !missing.empty()) {
+    if (!repeat->rebuilds && !has_lost_binary(reproducer)) {
+      throw ConfigError(fmt::format(
+          "the run needs the real value of {}, which no reproducer holds: set that variable, or "
+          "use `exec --replay`, which gets it from the suite's command",
+          join_with(missing, ", ")));
+    }
+    rebuild_test(reproducer, context);
+  }
   reproducer = parse_stored(stored.path, stored.text, context.protocols).reproducer;
   try {
     validate(reproducer.scenario, stored.path);
@@ -126,7 +141,7 @@ PreparedReplay prepare_replay(const StoredReproducer& stored, const ReplayPurpos
   if (!subject_of(reproducer.scenario).is_users_code) return ready;
 
   if (!referenced_secrets(stored.text).empty()) {
-    reproducer = with_private_values(stored, /*asks_test_tool=*/repeat != nullptr, context);
+    reproducer = with_private_values(stored, repeat, context);
     ready.present = reproducer.scenario;
   }
 
@@ -134,11 +149,12 @@ PreparedReplay prepare_replay(const StoredReproducer& stored, const ReplayPurpos
     turn_to_present_code(ready, stored.path, std::get<TestPresentCode>(purpose), context);
   } else if (reproducer.bundle.empty()) {
     find_ready_scenario(reproducer, context);
-    choose_binary(ready, repeat->rebuilds);
+    choose_binary(ready, repeat->rebuilds, context);
   } else {
     use_bundle(reproducer.bundle, repeat->overlays, reproducer.scenario);
   }
   if (repeat != nullptr) ready.present = reproducer.scenario;
+  note_real_files(reproducer.scenario, context);
   ready.restored = give_recorded_variables(reproducer.manifest, ready.present);
   reproducer.scenario.inputs = ready.present.inputs;
   for (std::string& change : changes_since_hash_lines(ready.present, stored.text))

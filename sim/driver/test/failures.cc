@@ -151,8 +151,7 @@ void keep_for_test(Reproducer reproducer, const CampaignFinding& finding, const 
   reproducer.about = finding_headline(finding);
   if (plan.origin) reproducer.origin = *plan.origin;
   try {
-    Cycle::keep(reproducer, path);
-    test.reproducer = path.string();
+    test.reproducer = Cycle::keep(reproducer, path);
   } catch (const std::runtime_error& error) {  // the finding must be reported in any case
     test.has_lost_reproducer = dynamic_cast<const OutputError*>(&error) != nullptr;
     test.message += fmt::format("\nThe reproducer was not kept: {}", error.what());

@@ -75,6 +75,17 @@ class SeedRows {
   Statement before_, insert_, extend_, after_, remove_;
 };
 
+void read_store(const std::string& path, const std::function<void(Database&)>& read) {
+  with_clear_errors(path, [&] {
+    const bool shared = !file_system_of(path).network.empty();
+    Database database(std::filesystem::absolute(path).string(),
+                      shared ? Database::Mode::kExisting : Database::Mode::kReadOnly);
+    if (shared) database.avoid_shared_memory();
+    require_store(database, path);
+    read(database);
+  });
+}
+
 }  // namespace
 
 Store::Store(std::string path) : Store(path, file_system_of(path)) {}
@@ -247,14 +258,48 @@ void Store::add_control(size_t scenario, const std::string& record) {
   in_transaction([&] { add_control_row(database(), rows_.at(scenario), record); });
 }
 
+void Store::delete_findings_of(const std::string& text) {
+  for (const char* const table : {"diagnoses", "program_ends", "findings"}) {
+    database()
+        .prepare(fmt::format(
+            "DELETE FROM {} WHERE campaign IN (SELECT id FROM campaigns WHERE text = ?)", table))
+        .run(text);
+  }
+}
+
+void Store::set_finding_of_file(const StoreKey& key, const CampaignFinding& finding,
+                                const std::string& reproduce) {
+  in_transaction([&] {
+    delete_findings_of(key.text);
+    FindingRows(database()).add(make_campaign(database(), key), finding, reproduce);
+  });
+}
+
+void Store::remove_finding_of_file(const std::string& file) {
+  in_transaction([&] { delete_findings_of(file); });
+}
+
+std::vector<std::pair<StoreKey, std::set<std::string>>> read_control_records(
+    const std::string& path) {
+  std::vector<std::pair<StoreKey, std::set<std::string>>> all;
+  read_store(path, [&](Database& database) {
+    if (!has_table(database, "controls")) return;
+    Statement rows = database.prepare(
+        "SELECT campaigns.id, scenario, mutant, revision, record FROM controls JOIN campaigns ON "
+        "campaigns.id = controls.campaign ORDER BY scenario, mutant, campaigns.id");
+    for (std::optional<uint64_t> campaign; rows.step();) {
+      if (std::exchange(campaign, rows.number(0)) != rows.number(0))
+        all.emplace_back().first = {
+            .scenario = rows.text(1), .mutant = rows.text(2), .revision = rows.text(3)};
+      all.back().second.insert(rows.text(4));
+    }
+  });
+  return all;
+}
+
 std::vector<StoredFinding> read_findings(const std::string& path) {
   std::vector<StoredFinding> findings;
-  with_clear_errors(path, [&] {
-    const bool shared = !file_system_of(path).network.empty();
-    Database database(std::filesystem::absolute(path).string(),
-                      shared ? Database::Mode::kExisting : Database::Mode::kReadOnly);
-    if (shared) database.avoid_shared_memory();
-    require_store(database, path);
+  read_store(path, [&](Database& database) {
     Statement rows =
         database.prepare(select_findings(database, "scenario, mutant, revision, reproduce") +
                          " JOIN campaigns ON campaigns.id = findings.campaign ORDER BY scenario, "

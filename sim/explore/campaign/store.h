@@ -19,8 +19,10 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <set>
 #include <stdexcept>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "sim/explore/campaign/database.h"
@@ -105,6 +107,12 @@ class Store {
   void add_detections(size_t scenario, const std::string& check,
                       const std::vector<Detection>& detections);
 
+  // For a finding that belongs to no hunt of the store, and is known by its reproducer's file,
+  // which is `key.text`. The first replaces an earlier finding of that file. Both throw StoreError.
+  void set_finding_of_file(const StoreKey& key, const CampaignFinding& finding,
+                           const std::string& reproduce);
+  void remove_finding_of_file(const std::string& file);
+
   // Internal: adds an element of Kept::controls at once. Throws StoreError.
   void add_control(size_t scenario, const std::string& record);
 
@@ -116,6 +124,7 @@ class Store {
 
  private:
   std::vector<uint64_t> unfinished(uint64_t row);
+  void delete_findings_of(const std::string& text);
   void write_pending();
   void write_running(const std::vector<Announced>& running);
 
@@ -133,5 +142,8 @@ class Store {
 // Every finding of a store, by scenario, revision and seed. Throws ConfigError as Store does; the
 // file is not written to.
 std::vector<StoredFinding> read_findings(const std::string& path);
+// The same for Kept::controls. The keys lack their text and their changes.
+std::vector<std::pair<StoreKey, std::set<std::string>>> read_control_records(
+    const std::string& path);
 
 }  // namespace seedbed

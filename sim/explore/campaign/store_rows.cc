@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "sim/check/compat/stored_sentence.h"
+#include "sim/child/secrets/secrets.h"
 #include "sim/core/check.h"
 #include "sim/core/hash.h"
 #include "sim/core/join.h"
@@ -33,10 +34,6 @@ std::vector<std::string> split_names(const std::string& joined_names) {
   std::vector<std::string> names = split_terminated(joined_names, ',');
   for (std::string& name : names) std::replace(name.begin(), name.end(), kCommaInName, ',');
   return names;
-}
-
-bool has_table(Database& database, std::string_view table) {
-  return database.prepare("SELECT 1 FROM sqlite_master WHERE name = ?").bind(table).step();
 }
 
 void require_intact(bool condition) {
@@ -159,6 +156,10 @@ void insert_ranges(Statement& insert, uint64_t campaign, const SeedSet& seeds,
 }
 
 }  // namespace
+
+bool has_table(Database& database, std::string_view table) {
+  return database.prepare("SELECT 1 FROM sqlite_master WHERE name = ?").bind(table).step();
+}
 
 std::string select_findings(Database& database, std::string_view more) {
   const bool has_diagnoses = has_table(database, "diagnoses");
@@ -288,11 +289,11 @@ FindingRows::FindingRows(Database& database)
 
 void FindingRows::add(uint64_t campaign, const CampaignFinding& finding,
                       const std::string& reproduce) {
-  finding_.run(campaign, finding.seed, finding.verdict, finding.check, finding.message,
-               finding.shape, joined(finding.broken), reproduce);
+  finding_.run(campaign, finding.seed, finding.verdict, finding.check,
+               masked_quote(finding.message), finding.shape, joined(finding.broken), reproduce);
   const Diagnosis& diagnosis = finding.diagnosis;
   diagnosis_.run(campaign, finding.seed, finding.verdict, to_string(diagnosis.cause),
-                 diagnosis.role, diagnosis.place, diagnosis.output);
+                 diagnosis.role, diagnosis.place, masked_quote(" " + diagnosis.output).substr(1));
   if (!diagnosis.process_end.empty()) {
     program_end_.run(campaign, finding.seed, finding.verdict, diagnosis.process_end, diagnosis.test,
                      diagnosis.exception, diagnosis.site);

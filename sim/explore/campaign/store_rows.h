@@ -53,5 +53,6 @@ class FindingRows {
 uint64_t add_plans(Database& database, const std::vector<explore::HuntPlan>& plans);
 // The last batch, and the earlier plans of the same hunts; oldest first.
 std::vector<explore::HuntPlan> load_last_plans(Database& database);
+bool has_table(Database& database, std::string_view table);
 
 }  // namespace seedbed

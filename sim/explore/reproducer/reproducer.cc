@@ -260,8 +260,7 @@ Reproducer parse_reproducer(std::string_view text, std::string_view place,
                             std::span<const ProtocolSpec> protocols) {
   explore::Reproducer read;
   FirstError error(place);
-  TextFormat::Parser parser;
-  parser.RecordErrorsTo(&error);
+  TextParser parser(error);
   std::string rest = resolved_fields(text);
   const std::optional<std::string> scenario = take_block(rest, "scenario");
   if (!parser.ParseFromString(rest, &read)) {

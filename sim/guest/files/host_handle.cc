@@ -60,7 +60,8 @@ class HostHandle final : public FileHandle {
     return bytes;
   }
 
-  Outcome write(const Call& /*call*/, FileWrite&& write, const FinishWrite& finish) override {
+  Outcome write(const Call& call, FileWrite&& write, const FinishWrite& finish) override {
+    if (file_.inode != nullptr) call.files().private_space().take(write.bytes.size());
     const auto write_from = [&](size_t done) {
       // Other processes of the host may append to a shared file at the same time.
       // The flag does not stay, because the branches of a snapshot share the descriptor.

@@ -2,13 +2,16 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <filesystem>
 #include <map>
 #include <set>
 #include <stdexcept>
 
 #include "sim/child/child.h"
 #include "sim/child/host/host_view.h"
+#include "sim/child/native/write_guard.h"
 #include "sim/child/stderr_summary.h"
+#include "sim/core/guard.h"
 #include "sim/core/join.h"
 #include "sim/guest/file_tree.h"
 #include "sim/guest/guest.h"
@@ -16,6 +19,7 @@
 #include "sim/programs/checks/checker_input.h"
 #include "sim/programs/checks/checks.h"
 #include "sim/programs/records/values.h"
+#include "sim/programs/supervision.pb.h"
 #include "sim/run/evidence/evidence_codec.h"
 #include "sim/run/gaps/gaps.h"
 #include "sim/run/roles/program_roles.h"
@@ -72,10 +76,22 @@ std::map<uint64_t, const Fact*> citable_facts(const RecordsView& run) {
   return facts;
 }
 
+// Both protocols of programs have their supervisor's settings in a field of this name.
+std::vector<std::string> shared_paths_of(const Setup& setup) {
+  const google::protobuf::Message& options = *setup.options;
+  const auto* const field = options.GetDescriptor()->FindFieldByName("supervision");
+  CHECK(field != nullptr);
+  const auto& settings = dynamic_cast<const maelstrom::wire::Supervision&>(
+      options.GetReflection()->GetMessage(options, field));
+  return {settings.shared_path().begin(), settings.shared_path().end()};
+}
+
 class UsersChecks final : public RecordsCheck {
  public:
   UsersChecks(const Setup& setup, const ChildLimits& limits)
-      : RecordsCheck(std::string(kCheckerRuns), setup), limits_(limits) {}
+      : RecordsCheck(std::string(kCheckerRuns), setup),
+        limits_(limits),
+        shared_paths_(shared_paths_of(setup)) {}
 
   void finish() override {
     if (run().end == RunEnd::kStopped)
@@ -127,13 +143,11 @@ class UsersChecks final : public RecordsCheck {
       return false;
     };
     try {
-      if (host_view().needs_supervisor()) {
-        read_report(run_under_supervisor(command, input, supervised_errors));
-        return true;
-      }
-      guest::release_supervisor();
-      child.emplace(ChildCommand{command.line, command.directory}, limits_);
-      read_report(child->run_to_end(input));
+      const bool has_supervisor = guest::support().obstacle.empty();
+      std::optional<std::string> output;
+      if (!host_view().needs_supervisor() && (!has_supervisor || can_guard()))
+        output = run_natively_unless_it_writes(command, input, has_supervisor, child);
+      read_report(output ? *output : run_under_supervisor(command, input, supervised_errors));
       return true;
     } catch (const ChildFailure& failure) {
       return fail(failure.what(), "", failure.cause);
@@ -142,12 +156,39 @@ class UsersChecks final : public RecordsCheck {
     }
   }
 
-  // Only the supervisor can show a program the files of a bundle. Returns its stdout.
+  static bool can_guard() {
+    const ChildDoor door;
+    return WriteGuard::is_available();
+  }
+
+  // Returns its stdout. If it tries to change a file under the guard, `child` ends up empty.
+  std::optional<std::string> run_natively_unless_it_writes(const ProgramCommand& command,
+                                                           const std::string& input,
+                                                           bool is_guarded,
+                                                           std::optional<Child>& child) const try {
+    guest::release_supervisor();
+    ChildLimits limits = limits_;
+    limits.forbids_file_changes = is_guarded;
+    return child.emplace(ChildCommand{command.line, command.directory}, limits).run_to_end(input);
+  } catch (const ChildChangesFile&) {
+    child.reset();
+    return std::nullopt;
+  }
+
+  // The supervisor keeps the checker's files private, and shows it those of a bundle. Returns its
+  // stdout.
   std::string run_under_supervisor(const ProgramCommand& command, const std::string& input,
                                    std::string& errors) const {
-    const AsideResult result =
-        run_aside({command.line, command.directory},
-                  {.limits = limits_, .files = std::make_shared<guest::FileTree>()}, input + "\n");
+    std::vector<std::string> shared;
+    for (const std::string& path : shared_paths_) {
+      const ChildDoor door;
+      shared.push_back(
+          (weakly_canonical(std::filesystem::current_path() / command.directory / path) / "")
+              .parent_path());
+    }
+    const AsideResult result = run_aside(
+        {command.line, command.directory},
+        {.limits = limits_, .files = std::make_shared<guest::FileTree>(shared)}, input + "\n");
     errors = result.command->errors->unread();
     if (result.command->status != 0) throw ChildFailure(result.describe_end(), Cause::kExit);
     return std::string(result.command->output->unread());
@@ -239,6 +280,7 @@ class UsersChecks final : public RecordsCheck {
   }
 
   ChildLimits limits_;
+  std::vector<std::string> shared_paths_;
   std::vector<CheckResult> checks_;          // in the order of the checkers' output
   std::map<std::string, size_t> positions_;  // in checks_, by name
   std::set<std::string> declared_;           // the names of the checkers' assertions

@@ -52,6 +52,8 @@ std::optional<Objection> objection_to_supervision(const Supervision& settings,
     return objection("processors", fmt::format(" = {} is outside 1..64", processors));
   if (const int sleep = settings.min_sleep_us(); sleep < 0 || sleep > 100'000)
     return objection("min_sleep_us", fmt::format(" = {} is outside 0..100000", sleep));
+  if (settings.has_private_files_mib() && settings.private_files_mib() < 1)
+    return objection("private_files_mib", " must be at least 1");
   for (const std::string& path : settings.shared_path()) {
     if (path.empty()) return objection("shared_path", " is empty: name a file or a folder");
   }
@@ -103,6 +105,8 @@ guest::GuestOptions guest_options(Env& env, const Supervision& settings, const S
   options.start_delay = Duration(env.random(kStartDelay, kMaxStartDelay.count()));
   options.files = run.files_of(options.name, options.command,
                                {settings.shared_path().begin(), settings.shared_path().end()});
+  if (settings.has_private_files_mib())
+    options.files->private_space().set_limit(uint64_t{1} * settings.private_files_mib() << 20);
   if (options.files->closed() == nullptr && options.files->root_files() == nullptr)
     options.files->close(closed_environment_of(settings, setup));
   options.min_sleep = std::chrono::microseconds(settings.min_sleep_us());

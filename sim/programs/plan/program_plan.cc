@@ -133,6 +133,7 @@ void apply_options(const Options& options, RolePlan& role) {
   for (const auto& image : options.data().image()) {
     if (image.role() == role.name()) role.data_command = image.command();
   }
+  role.files.built_files = options.exec().built_files();
   role.is_test = std::ranges::count(options.test_role(), role.name()) > 0;
 }
 

@@ -69,7 +69,8 @@ struct CopyPlan {
 // folder of the role's command.
 struct FilesPlan {
   bool is_empty() const {
-    return directory.empty() && mounts.empty() && copies.empty() && !is_read_only;
+    return directory.empty() && mounts.empty() && copies.empty() && !is_read_only &&
+           built_files.empty();
   }
 
   std::string directory;                    // in which commands start; may be empty
@@ -78,6 +79,7 @@ struct FilesPlan {
   std::vector<CopyPlan> copies;
   std::string build_context;
   std::vector<std::string> ignored_in_context;
+  std::string built_files;  // see sim/child/host/built_files.h; may be empty
 };
 
 // What Docker would do for the nodes of a role, beyond the rules of any service (node/container/).

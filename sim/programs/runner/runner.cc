@@ -4,6 +4,7 @@
 
 #include "sim/child/host/host_view.h"
 #include "sim/child/inspection.h"
+#include "sim/child/native/write_guard.h"
 #include "sim/core/guard.h"
 #include "sim/guest/cache.h"
 #include "sim/guest/run_state.h"
@@ -11,20 +12,38 @@
 #include "sim/programs/aside/aside.h"
 #include "sim/programs/node/supervision.h"
 #include "sim/programs/runner/child_runner.h"
+#include "sim/programs/runner/guarded_runner.h"
 #include "sim/programs/runner/supervised_runner.h"
 
 namespace seedbed::programs {
 
 namespace {
 
-std::unique_ptr<ProgramRunner> start_without_supervisor(const RunnerOptions& options) {
+std::unique_ptr<ProgramRunner> start_without_supervisor(const RunnerOptions& options,
+                                                        const ChildLimits& limits) {
   ChildCommand command = options.command;
   if (options.run_state != nullptr) guest::add_kept_inputs(command, *options.run_state->log());
   if (const auto closed = closed_environment_of(options.supervision, options.setup)) {
     const ChildDoor door;
     command.closed_environment = closed->variables_for(command);
   }
-  return std::make_unique<ChildRunner>(command, options.limits, options.real_time);
+  return std::make_unique<ChildRunner>(command, limits, options.real_time);
+}
+
+std::unique_ptr<ProgramRunner> start_guarded(Env& env, const RunnerOptions& options) {
+  guest::release_supervisor();
+  ChildLimits limits = options.limits;
+  limits.forbids_file_changes = true;
+  return std::make_unique<GuardedRunner>(env, options, start_without_supervisor(options, limits));
+}
+
+// True if the program is to leave the supervisor, should it cooperate. A node that has private
+// files from an earlier incarnation needs them.
+bool may_run_guarded(const RunnerOptions& options) {
+  const ChildDoor door;
+  return options.supervision.level() == Supervision::AUTO && options.may_cooperate &&
+         !options.is_set_up && !host_view().needs_supervisor() &&
+         !options.run_state->has_files(options.name) && WriteGuard::is_available();
 }
 
 }  // namespace
@@ -32,10 +51,7 @@ std::unique_ptr<ProgramRunner> start_without_supervisor(const RunnerOptions& opt
 bool wants_supervisor(const RunnerOptions& options) {
   if (options.real_time || options.run_state == nullptr) return false;
   const Supervision::Level level = options.supervision.level();
-  return level == Supervision::SUPERVISED ||
-         (level == Supervision::AUTO &&
-          (options.is_set_up || !options.may_cooperate || host_view().needs_supervisor() ||
-           !guest::is_known_as_exempt(options.command)));
+  return level == Supervision::SUPERVISED || level == Supervision::AUTO;
 }
 
 const std::string& obstacle_to_supervisor(const RunnerOptions& options) {
@@ -44,14 +60,19 @@ const std::string& obstacle_to_supervisor(const RunnerOptions& options) {
 }
 
 std::unique_ptr<ProgramRunner> start_runner(Env& env, const RunnerOptions& options) {
-  if (wants_supervisor(options) && obstacle_to_supervisor(options).empty())
-    return std::make_unique<SupervisedRunner>(env, options);
+  if (wants_supervisor(options) && obstacle_to_supervisor(options).empty()) {
+    using Stay = SupervisedRunner::Stay;
+    const bool may_leave = may_run_guarded(options);
+    if (may_leave && guest::is_known_as_exempt(options.command)) return start_guarded(env, options);
+    return std::make_unique<SupervisedRunner>(
+        env, options, may_leave ? Stay::kUnlessItCooperates : Stay::kAlways);
+  }
   // The supervisor needs more descriptors than most programs do. What else it lacks, they lack too.
   if (const Shortage lacked = guest::shortage_behind_obstacle();
       wants_supervisor(options) && lacked != Shortage::kDescriptors)
     note_shortage(lacked);
   guest::release_supervisor();
-  return start_without_supervisor(options);
+  return start_without_supervisor(options, options.limits);
 }
 
 void inspect_node(const RunnerOptions& options, Inspection& inspection) {
@@ -72,12 +93,12 @@ void inspect_node(const RunnerOptions& options, Inspection& inspection) {
   }
 }
 
-std::vector<Output> greet(std::unique_ptr<ProgramRunner>& runner, const Json& init,
+std::vector<Output> greet(Env& env, std::unique_ptr<ProgramRunner>& runner, const Json& init,
                           const RunnerOptions& options) {
   for (;;) {
     if (auto outputs = runner->try_to_greet(init)) return *std::move(outputs);
     runner.reset();
-    runner = start_without_supervisor(options);
+    runner = start_guarded(env, options);
   }
 }
 

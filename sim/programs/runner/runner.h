@@ -7,7 +7,7 @@
 //   real time     at once: virtual time keeps pace with real time
 //
 //   std::unique_ptr<ProgramRunner> runner = start_runner(env, options);
-//   std::vector<Output> outputs = greet(runner, init, options);
+//   std::vector<Output> outputs = greet(env, runner, init, options);
 //   outputs = runner->step(message, sender);
 //
 // All functions that run the program throw ChildFailure and BadOutput.
@@ -84,7 +84,7 @@ class ProgramRunner {
   virtual std::vector<pid_t> freeze() = 0;
 };
 
-// True if the options ask for the supervisor, and the program is not known to cooperate without it.
+// True if the options ask for the supervisor, at least for a program that does not cooperate.
 bool wants_supervisor(const RunnerOptions& options);
 // What keeps the supervisor from running, here or where the run was recorded; empty if nothing.
 const std::string& obstacle_to_supervisor(const RunnerOptions& options);
@@ -95,7 +95,7 @@ std::unique_ptr<ProgramRunner> start_runner(Env& env, const RunnerOptions& optio
 void inspect_node(const RunnerOptions& options, Inspection& inspection);
 
 // Takes the first step. It replaces `runner` if the program needs no supervisor.
-std::vector<Output> greet(std::unique_ptr<ProgramRunner>& runner, const Json& init,
+std::vector<Output> greet(Env& env, std::unique_ptr<ProgramRunner>& runner, const Json& init,
                           const RunnerOptions& options);
 
 }  // namespace seedbed::programs

@@ -56,8 +56,9 @@ auto emitting_on_failure(WorldPort& port, const Function& run) {
 
 }  // namespace
 
-SupervisedRunner::SupervisedRunner(Env& env, const RunnerOptions& options)
+SupervisedRunner::SupervisedRunner(Env& env, const RunnerOptions& options, Stay stay)
     : options_(options),
+      stay_(stay),
       port_(env, options.name, options.probe_prefix),
       pacer_(env, port_, Pacer::Waits::kUntilInput) {
   Supervision supervision = options.supervision;
@@ -117,8 +118,7 @@ std::optional<std::vector<Output>> SupervisedRunner::try_to_greet(const Json& in
   port_.drop_events();
   options_.run_state->log()->abandon();
   guest::keep_inputs_of(options_.command, *options_.run_state->log());
-  if (options_.supervision.level() != Supervision::SUPERVISED && !options_.is_set_up &&
-      !host_view().needs_supervisor()) {
+  if (stay_ == Stay::kUnlessItCooperates) {
     guest::note_as_exempt(options_.command);
     options_.run_state->discard_files(options_.name);
     output.rewind(before_start);  // later runs do not try the supervisor again

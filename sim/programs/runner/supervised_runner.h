@@ -20,7 +20,10 @@ namespace seedbed::programs {
 class SupervisedRunner final : public ProgramRunner {
  public:
   // `options` must outlive this object.
-  SupervisedRunner(Env& env, const RunnerOptions& options);
+  // Whether the program stays under the supervisor after its first line.
+  enum class Stay { kAlways, kUnlessItCooperates };
+
+  SupervisedRunner(Env& env, const RunnerOptions& options, Stay stay);
   ~SupervisedRunner() override;
   SupervisedRunner(const SupervisedRunner&) = delete;
   SupervisedRunner& operator=(const SupervisedRunner&) = delete;
@@ -47,6 +50,7 @@ class SupervisedRunner final : public ProgramRunner {
   void offer_for_reuse();
 
   const RunnerOptions& options_;
+  Stay stay_;
   WorldPort port_;
   Pacer pacer_;
   std::unique_ptr<guest::Guest> guest_;

@@ -16,6 +16,7 @@
 
 #include "protocols/servers/spec.h"
 #include "sim/child/forked.h"
+#include "sim/child/native/start.h"
 #include "sim/child/process_tree.h"
 #include "sim/core/asides.h"
 #include "sim/core/hash.h"
@@ -100,9 +101,10 @@ class Snapshots : public ::testing::Test {
   }
 
   bool shell(const std::string& line) const {
-    return run_shell_line(fmt::format("cd '{}' && TESTS='{}/tests' && {} && chmod -R a+rX .",
-                                      folder_, repository(), line))
-        .succeeded;
+    return run_natively({"sh", "-c",
+                         fmt::format("cd '{}' && TESTS='{}/tests' && {} && chmod -R a+rX .",
+                                     folder_, repository(), line)})
+        .has_succeeded;
   }
 
   void build_if_needed(const std::string& command) const {

@@ -9,7 +9,7 @@
 #include <string>
 
 #include "protocols/servers/spec.h"
-#include "sim/child/forked.h"
+#include "sim/child/native/start.h"
 #include "sim/core/sanitizers.h"
 #include "sim/core/stall_event.h"
 #include "sim/guest/guest.h"
@@ -56,10 +56,11 @@ class ThreadHolds : public ::testing::Test {
   }
 
   bool shell(const std::string& line) const {
-    return run_shell_line(
-               fmt::format("cd '{}' && PROGRAMS='{}/tests/programs/servers/programs' && {}",
-                           folder_, repository(), line))
-        .succeeded;
+    return run_natively(
+               {"sh", "-c",
+                fmt::format("cd '{}' && PROGRAMS='{}/tests/programs/servers/programs' && {}",
+                            folder_, repository(), line)})
+        .has_succeeded;
   }
 
   // Tries each place. Returns the stories of the trials in which the item was sold twice.

@@ -19,11 +19,15 @@ void print_pack_report(const PackReport& report, const PackArguments& arguments,
                        const Context& context) {
   const uintmax_t bytes = std::filesystem::file_size(report.path);
   const std::vector<std::string>& secrets = report.held_secrets;
+  std::vector<std::string> names;
+  for (const auto& [name, value] : report.variables.values) names.push_back(name);
   if (arguments.json) {
     return fmt::print("{}", dump(Json{{"bundle", report.path},
                                       {"bytes", bytes},
                                       {"files", report.files},
-                                      {"outside_files", report.outside_files},
+                                      {"outside_files", report.screened.outside},
+                                      {"left_out_files", report.screened.left_out},
+                                      {"variables", names},
                                       {"made_up_secrets", report.variables.made_up},
                                       {"held_secrets", secrets},
                                       {"needed_variables", report.needed_variables},
@@ -40,20 +44,25 @@ void print_pack_report(const PackReport& report, const PackArguments& arguments,
                           : "the bundle does NOT reproduce the failure");
   if (!report.is_recorded_run)
     page.item("note", "this machine gives another run than was recorded, with the same failure");
+  std::erase_if(names, [&](const auto& name) { return report.variables.made_up.contains(name); });
   page.item("variables",
             fmt::format("it has the values of {}{}{}",
-                        count_text(report.variables.values.size(), "variable"),
+                        names.empty() ? "no variable" : plain(join_with(names, ", ")),
                         report.variables.made_up.empty() ? "" : "; these secrets are made up: ",
                         join_with(report.variables.made_up, ", ")));
   if (!report.needed_variables.empty())
     page.item("needs",
               "the scenario only names these variables, so a replay takes them from its shell: " +
                   plain(join_with(report.needed_variables, ", ")));
-  if (!report.outside_files.empty())
+  if (!report.screened.outside.empty())
     page.item("outside", "it has these files from outside the project: " +
-                             plain(join_with(report.outside_files, ", ")));
+                             plain(join_with(report.screened.outside, ", ")));
+  if (!report.screened.left_out.empty())
+    page.item("left out", "other users may not read these files, so only --allow packs them: " +
+                              plain(join_with(report.screened.left_out, ", ")));
   if (!secrets.empty())
-    page.item("SECRETS", "it holds real secrets: " + plain(join_with(secrets, ", ")));
+    page.item("SECRETS", "it holds the real secrets that you have allowed: " +
+                             plain(join_with(secrets, ", ")));
   page.blank();
   page.verbatim("next:", fmt::format("{} replay {}", context.called, shell_word(report.path)));
   fmt::print("{}", page.take());

@@ -26,9 +26,10 @@ void add_pack(CLI::App& app, const Context& context, Command* chosen) {
           "Also pack this file or folder, such as sources for the debugger; may be repeated")
       ->type_name("PATH")
       ->allow_extra_args(false);
-  verb.add_option("--allow", arguments->allowed,
-                  "Allow this key file, dot file or secret variable into the bundle if the run "
-                  "reads it; may be repeated")
+  verb.add_option(
+          "--allow", arguments->allowed,
+          "Allow this variable into the bundle, or this file although it is private or holds "
+          "a secret; may be repeated")
       ->type_name("PATH|NAME")
       ->allow_extra_args(false);
   verb.add_flag("--json", arguments->json, "Print the result as one JSON object");

@@ -254,8 +254,8 @@ std::vector<std::string> witness_of(const HistoryFile& file, const Entry& suspec
   return witness(log.events(), leaders, node_names(recorded.scenario), suspect);
 }
 
-void write_file(const std::string& path, const std::string& text) {
-  OutputFile file(path);
+void write_certificate(const std::string& path, const std::string& text) {
+  OutputFile file(path, OutputKind::kCertificate);
   file.write(text);
   file.commit();
 }
@@ -304,7 +304,7 @@ void add_proof(const HistoryFile& file, const std::string& path, std::string_vie
     return;
   }
   certificate->history = file.path();
-  write_file(path, to_text(*certificate));
+  write_certificate(path, to_text(*certificate));
   opinion->json["certificate"] = to_text(*certificate);
   opinion->page.verbatim("certificate", path);
   opinion->page.verbatim("", verify_command(file, path, context));
@@ -376,7 +376,7 @@ WeakOpinion answer_linearizable(const HistoryFile& file, Reading& reading, const
     opinion.witness = witness_of(file, entry_of(history, opinion.example->suspect), context);
   }
   if (options.certificate && opinion.certificate) {
-    write_file(*options.certificate, to_text(*opinion.certificate));
+    write_certificate(*options.certificate, to_text(*opinion.certificate));
   }
   WeakOpinion said{.verdict = opinion.verdict, .code = opinion.code};
   if (options.html && opinion.example) {

@@ -6,6 +6,7 @@
 #include <string_view>
 #include <vector>
 
+#include "sim/child/secrets/secrets.h"
 #include "sim/history/printable.h"
 
 namespace seedbed {
@@ -16,7 +17,7 @@ constexpr size_t kMaxAnnotations = 10;
 // Percent-encodes the characters of `special`. Other control characters become visible escapes.
 std::string command_escaped(const std::string& text, std::string_view special) {
   std::string result;
-  std::istringstream lines(text);
+  std::istringstream lines(masked_quote(text));
   std::string_view separator;
   for (std::string line; std::getline(lines, line); separator = "%0A") {
     result += separator;

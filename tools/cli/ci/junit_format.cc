@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "sim/child/secrets/secrets.h"
 #include "sim/history/formats/utf8.h"
 
 namespace seedbed {
@@ -12,7 +13,7 @@ namespace {
 // As the text of an element or attribute, with what XML 1.0 cannot hold replaced.
 std::string xml_text(std::string_view text) {
   std::string result;
-  for (const char c : as_utf8(text)) {
+  for (const char c : as_utf8(masked_quote(std::string(text)))) {
     switch (c) {
       case '&': result += "&amp;"; break;
       case '<': result += "&lt;"; break;

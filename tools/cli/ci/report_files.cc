@@ -30,11 +30,11 @@ std::string_view ReportArguments::first_given() const {
   return annotations ? "--annotations" : "";
 }
 
-std::vector<std::string> ReportArguments::paths() const {
-  std::vector<std::string> given;
-  for (const auto& path : {junit, sarif, annotations}) {
-    if (path) given.push_back(*path);
-  }
+std::vector<ReportPath> ReportArguments::paths() const {
+  std::vector<ReportPath> given;
+  if (junit) given.push_back({*junit, OutputKind::kJUnit});
+  if (sarif) given.push_back({*sarif, OutputKind::kSarif});
+  if (annotations) given.push_back({*annotations, OutputKind::kAnnotations});
   return given;
 }
 
@@ -50,30 +50,30 @@ ReportArguments ReportArguments::take_streams() {
 
 void check_report_files(const ReportArguments& arguments) { check_report_paths(arguments.paths()); }
 
-void check_report_paths(const std::vector<std::string>& paths) {
+void check_report_paths(const std::vector<ReportPath>& paths) {
   std::set<std::filesystem::path> files;
-  for (const std::string& path : paths) {
+  for (const auto& [path, kind] : paths) {
     if (path.empty()) throw ConfigError("the name of a report's file is empty");
     std::error_code ignored;
     if (!files.insert(std::filesystem::absolute(path, ignored).lexically_normal()).second) {
       throw ConfigError(fmt::format("{}: each report needs a file of its own", path));
     }
-    // The reader of a named pipe would take the trial for the whole report.
-    if (!std::filesystem::is_fifo(path, ignored)) const OutputFile trial(path);
+    require_writable(path, kind);
   }
 }
 
 void write_report_files(const ReportArguments& arguments, std::string_view junit,
                         const Alerts& alerts, const Program& program) {
-  const auto write = [](const std::string& path, std::string_view text) {
+  const auto write = [](const std::string& path, OutputKind kind, std::string_view text) {
     std::fflush(stdout);  // the file may be /dev/stdout
-    OutputFile file(path);
+    OutputFile file(path, kind);
     file.write(text);
     file.commit();
   };
-  if (arguments.junit) write(*arguments.junit, junit);
-  if (arguments.sarif) write(*arguments.sarif, sarif_log(alerts, program));
-  if (arguments.annotations) write(*arguments.annotations, github_annotations(alerts));
+  if (arguments.junit) write(*arguments.junit, OutputKind::kJUnit, junit);
+  if (arguments.sarif) write(*arguments.sarif, OutputKind::kSarif, sarif_log(alerts, program));
+  if (arguments.annotations)
+    write(*arguments.annotations, OutputKind::kAnnotations, github_annotations(alerts));
 }
 
 }  // namespace seedbed

@@ -9,12 +9,18 @@
 #include <string_view>
 #include <vector>
 
+#include "sim/driver/files/output_kinds.h"
 #include "tools/cli/ci/alert.h"
 #include "tools/cli/common/context.h"
 
 namespace seedbed {
 
 // As typed.
+struct ReportPath {
+  std::string path;
+  OutputKind kind;
+};
+
 struct ReportArguments {
   std::optional<std::string> junit;
   std::optional<std::string> sarif;
@@ -24,14 +30,14 @@ struct ReportArguments {
   // The first of the options that was given, such as "--sarif"; empty if none was.
   std::string_view first_given() const;
   // The paths that were given.
-  std::vector<std::string> paths() const;
+  std::vector<ReportPath> paths() const;
   // Removes the paths that are streams, such as /dev/stdout, and returns them.
   ReportArguments take_streams();
 };
 
 // Throws ConfigError if a file cannot be written, or if two options name the same file.
 void check_report_files(const ReportArguments& arguments);
-void check_report_paths(const std::vector<std::string>& paths);
+void check_report_paths(const std::vector<ReportPath>& paths);
 
 // Writes the files that were asked for. Throws ConfigError or OutputError, as OutputFile does.
 void write_report_files(const ReportArguments& arguments, std::string_view junit,

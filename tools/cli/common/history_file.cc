@@ -13,6 +13,8 @@
 
 #include "sim/core/check.h"
 #include "sim/core/join.h"
+#include "sim/driver/files/output_file.h"
+#include "sim/driver/load/files_read.h"
 #include "sim/history/formats/gzip.h"
 #include "sim/run/suggest.h"
 #include "sim/trace/frame.h"
@@ -37,6 +39,7 @@ std::string content_of(const std::string& path, const std::string& name) {
       is_input ? nullptr : std::fopen(path.c_str(), "rb"), std::fclose);
   std::FILE* file = is_input ? stdin : opened.get();
   if (file == nullptr) fail(name);
+  note_input(is_input ? "/dev/stdin" : path);
   std::string content;
   struct stat status {};
   if (fstat(fileno(file), &status) == 0 && S_ISREG(status.st_mode)) {

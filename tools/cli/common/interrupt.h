@@ -9,7 +9,8 @@
 namespace seedbed {
 
 // While it lives, Ctrl-C (or SIGTERM) ends the command in an orderly way; a second one, half a
-// second later, ends it at once. A file that grows beyond `ulimit -f` is then an error of the
+// second later, ends it at once. So does SIGTERM itself, once the command has gone on for 3 s of
+// processor time or 25 s in all. A file that grows beyond `ulimit -f` is then an error of the
 // write, and not the end of the process. One at a time.
 class InterruptGuard {
  public:

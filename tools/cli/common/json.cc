@@ -2,9 +2,29 @@
 
 #include <fmt/format.h>
 
+#include "sim/child/secrets/secrets.h"
 #include "sim/driver/replay/reproduction.h"
 
 namespace seedbed {
+namespace {
+
+// The values of these members are a program's own, even if they are a single word.
+bool is_output_of_program(const std::string& key) {
+  return key == "stdout" || key == "stderr" || key == "output";
+}
+
+void mask_quotes_in(Json& value) {
+  if (value.is_string()) value = masked_quote(value.get<std::string>());
+  for (auto member = value.begin(); value.is_structured() && member != value.end(); ++member) {
+    if (value.is_object() && member->is_string() && is_output_of_program(member.key())) {
+      *member = masked_quote(" " + member->get<std::string>()).substr(1);
+    } else {
+      mask_quotes_in(*member);
+    }
+  }
+}
+
+}  // namespace
 
 Json to_json(const Tally& tally) {
   Json json = Json::object();
@@ -114,7 +134,13 @@ Json result_json(const RunResult& result, std::string_view revision) {
 std::string hash_text(uint64_t hash) { return fmt::format("{:016x}", hash); }
 
 std::string dump(const Json& json) {
-  return json.dump(-1, ' ', false, Json::error_handler_t::replace) + "\n";
+  const auto text_of = [](const Json& shown) {
+    return shown.dump(-1, ' ', false, Json::error_handler_t::replace) + "\n";
+  };
+  if (!knows_secrets()) return text_of(json);
+  Json shown = json;
+  mask_quotes_in(shown);
+  return text_of(shown);
 }
 
 Json reproduction_json(const Reproduction& found) {

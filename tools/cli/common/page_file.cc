@@ -19,7 +19,7 @@ namespace seedbed {
 namespace {
 
 void mask_texts_in(Json& value) {
-  if (value.is_string()) value = masked(value.get<std::string>());
+  if (value.is_string()) value = masked_quote(value.get<std::string>());
   if (!value.is_structured()) return;
   for (Json& inner : value) mask_texts_in(inner);
   if (!value.is_object()) return;
@@ -52,7 +52,9 @@ RunResult write_run_page(const std::string& path, const Scenario& scenario, uint
 }
 
 PageFile::PageFile(const std::optional<std::string>& path, bool quiet)
-    : file_(path ? std::make_unique<OutputFile>(*path, OutputFile::Content::kVerbatim) : nullptr),
+    : file_(path ? std::make_unique<OutputFile>(*path, OutputKind::kPage,
+                                                OutputFile::Content::kVerbatim)
+                 : nullptr),
       quiet_(quiet) {}
 
 void PageFile::write(const Scenario& scenario, const RunResult& result, std::string_view trace,

@@ -11,13 +11,13 @@
 namespace seedbed {
 
 // Null without a path. Throws ConfigError if the file cannot be written, or if its name does not
-// end in .svg: a forgotten name must not cost the user the scenario or trace that follows --plot.
+// end in .svg.
 inline std::unique_ptr<OutputFile> open_plot(const std::optional<std::string>& path) {
   if (!path) return nullptr;
   if (!path->ends_with(".svg") && !path->ends_with(".SVG")) {
     throw ConfigError("--plot " + *path + ": plots are SVG files; name one that ends in .svg");
   }
-  return std::make_unique<OutputFile>(*path);
+  return std::make_unique<OutputFile>(*path, OutputKind::kPlot);
 }
 
 }  // namespace seedbed

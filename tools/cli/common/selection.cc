@@ -4,7 +4,10 @@
 
 #include <utility>
 
+#include "sim/child/command.h"
 #include "sim/child/secrets/secrets.h"
+#include "sim/driver/load/program_files.h"
+#include "tools/cli/common/secret_arguments.h"
 #include "tools/cli/common/verb.h"
 
 namespace seedbed {
@@ -43,8 +46,12 @@ namespace {
 // A shell may have put secrets into the arguments, and a command that Seedbed has printed has
 // references to them.
 LoadRequest request_with_secrets(LoadRequest request) {
-  if (request.command) request.command = with_secrets_kept_whole(*request.command);
-  for (std::string& setting : request.settings) setting = with_secrets_kept_whole(setting);
+  if (request.command) {
+    request.command = with_secrets_kept_whole(*request.command);
+    const std::vector<std::string> words = words_of({.line = *request.command, .directory = ""});
+    if (!words.empty()) name_secret_arguments({words.begin() + 1, words.end()});
+  }
+  for (std::string& setting : request.settings) setting = setting_with_secrets(setting);
   return request;
 }
 
@@ -75,6 +82,7 @@ Selection select(const Context& context, const SelectionArguments& arguments,
   const auto draft = std::make_shared<const Draft>(read_draft(file, request, driver));
   LoadedScenario loaded = load_draft(*draft, request);
   warn_of_doubts(loaded.scenario, *draft, request, driver);
+  note_real_files(loaded.scenario, driver);
   const std::string where = shell_word(file.found_from_everywhere ? file.name : file.path.string());
   return {.scenario = std::move(loaded.scenario),
           .program = shell_word(context.command()),

@@ -76,7 +76,7 @@ CodeCoverage::CodeCoverage(CoverageArguments arguments, const std::vector<Scenar
     if (binary.empty()) throw ConfigError("--cover: the name of the binary is empty");
     patterns_.emplace_back(binary);
   }
-  if (arguments_.lcov) check_report_paths({*arguments_.lcov});
+  if (arguments_.lcov) check_report_paths({{*arguments_.lcov, OutputKind::kLcov}});
 }
 
 guest::BlockWatcher* CodeCoverage::start() {
@@ -177,7 +177,7 @@ void CodeCoverage::add_to(Json& report) const {
 void CodeCoverage::write_lcov() {
   if (!writes_lcov_) return;
   writes_lcov_ = false;
-  OutputFile file(*arguments_.lcov);
+  OutputFile file(*arguments_.lcov, OutputKind::kLcov);
   file.write(guest::lcov_text(binaries_));
   file.commit();
   writes_lcov_ = true;

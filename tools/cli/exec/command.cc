@@ -48,6 +48,8 @@ void check_exec_arguments(const ExecArguments& arguments, bool hunts) {
     throw ConfigError("choose one of --seed, --replay, and a hunt with --seeds or --time");
   if (!hunts && (arguments.record || arguments.keep_going))
     throw ConfigError("--record and --keep-going are for a hunt: give --seeds or --time");
+  if (!hunts && arguments.hunt.store)
+    throw ConfigError("--store is for a hunt: give --seeds or --time");
   if (std::ranges::count(arguments.write_back, "") > 0)
     throw ConfigError("--write-back is empty: name a file or a folder");
 }
@@ -82,11 +84,11 @@ ExecReport exec_hunt(const ExecArguments& arguments, const Context& context) {
   const Scenario scenario = exec_scenario(arguments, context);
   Hunt hunt{.options = campaign_options(arguments.hunt)};
   choose_seeds(arguments.hunt, hunt);
-  FailureSearchOptions options = search_options_of(arguments, hunt.options);
+  FailureSearchOptions options = search_options_of(arguments, hunt.options, context);
   if (arguments.record) {
     const std::filesystem::path folder = std::filesystem::path(*arguments.record).parent_path();
     if (!folder.empty()) make_record_folder(folder);
-    const OutputFile is_writable(*arguments.record);
+    require_writable(*arguments.record, OutputKind::kReproducer);
   }
   const PlainTests tests = tests_of_plain_command(scenario);
   options.tests = tests.results.tests_that_ran();

@@ -12,11 +12,12 @@
 
 #include "sim/child/command.h"
 #include "sim/child/quoted_word.h"
-#include "sim/child/secrets/secret_rules.h"
 #include "sim/child/secrets/secrets.h"
 #include "sim/core/check.h"
+#include "sim/driver/files/output_file.h"
 #include "sim/driver/files/reproducer_files.h"
 #include "sim/driver/flaky/go_test_binary.h"
+#include "sim/driver/load/files_read.h"
 #include "sim/driver/load/loader.h"
 #include "sim/driver/load/named_programs.h"
 #include "sim/driver/load/named_secrets.h"
@@ -24,36 +25,20 @@
 #include "sim/programs/plan/program_plan.h"
 #include "tools/cli/common/arguments.h"
 #include "tools/cli/common/reproducers.h"
+#include "tools/cli/common/secret_arguments.h"
+#include "tools/cli/exec/stored_findings.h"
 
 namespace seedbed {
 namespace {
 
 constexpr size_t kMaxExecInputBytes = size_t{64} << 20;
 
-// A secret that no variable holds cannot become a reference.
-void warn_of_secret_arguments(const std::vector<std::string>& words) {
-  for (size_t i = 1; i < words.size(); ++i) {
-    const std::string word = concealed(words[i]);
-    const bool follows_option = words[i - 1].starts_with("--") && !word.starts_with('-');
-    const auto is_stored = [](const std::string& secret) {
-      return is_distinctive(secret) && referenced_secrets(secret).empty();
-    };
-    if (std::ranges::none_of(secret_parts(follows_option ? words[i - 1] : "", word), is_stored))
-      continue;
-    fmt::print(stderr,
-               "warning: argument {} of the command seems to hold a secret, which reports and "
-               "reproducers will show. Export it in a variable such as MY_SECRET, and they name "
-               "only that variable\n",
-               i);
-  }
-}
-
 void set_exec_command(run::Scenario& data, const std::vector<std::string>& words) {
   const ChildCommand command{.line = line_of_words(words),
                              .directory = std::filesystem::current_path()};
   if (const std::string complaint = complaint_about(command); !complaint.empty())
     throw ConfigError(complaint);
-  warn_of_secret_arguments(words);
+  name_secret_arguments({words.begin() + 1, words.end()});
   data.set_command(without_placeholders(command.line));
   data.set_directory(command.directory);
 }
@@ -77,6 +62,7 @@ std::optional<std::string> exec_input(const ExecArguments& arguments) {
   if (arguments.input == "-") return read_exec_input(STDIN_FILENO, "stdin");
   if (arguments.input) {
     const std::string name = "--stdin " + *arguments.input;
+    note_input(*arguments.input);
     const int file = ::open(arguments.input->c_str(), O_RDONLY | O_CLOEXEC);
     std::string input = read_exec_input(file, name);
     ::close(file);
@@ -110,7 +96,7 @@ std::vector<std::string> exec_settings(const ExecArguments& arguments) {
   set_size("options.exec.output_limit_mib", "--output-limit", arguments.output_limit);
   if (arguments.closed) settings.emplace_back("options.supervision.closed_environment=true");
   for (const std::string& setting : arguments.settings)
-    settings.push_back(with_secrets_kept_whole(setting));
+    settings.push_back(setting_with_secrets(setting));
   return settings;
 }
 
@@ -186,7 +172,8 @@ RunDisplay display_of(const ExecArguments& arguments) {
   return display;
 }
 
-FailureSearchOptions search_options_of(const ExecArguments& arguments, CampaignOptions hunt) {
+FailureSearchOptions search_options_of(const ExecArguments& arguments, CampaignOptions hunt,
+                                       const Context& context) {
   if (hunt.seeds == 0)
     throw ConfigError(fmt::format("--seeds {}: an empty range", *arguments.hunt.seeds));
   return {.hunt = std::move(hunt),
@@ -194,6 +181,7 @@ FailureSearchOptions search_options_of(const ExecArguments& arguments, CampaignO
           .shrinks = !arguments.no_shrink,
           .shrink_time = shrink_time_of(arguments.shrink_time, std::chrono::seconds(90)),
           .record = arguments.record,
+          .kept = failures_in_store(arguments, context),
           .display = display_of(arguments)};
 }
 

@@ -22,6 +22,7 @@ std::string scenario_options_text(const ExecArguments& arguments);
 
 RunDisplay display_of(const ExecArguments& arguments);
 // `hunt` has the seeds.
-FailureSearchOptions search_options_of(const ExecArguments& arguments, CampaignOptions hunt);
+FailureSearchOptions search_options_of(const ExecArguments& arguments, CampaignOptions hunt,
+                                       const Context& context);
 
 }  // namespace seedbed

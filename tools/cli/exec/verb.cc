@@ -46,6 +46,8 @@ void add_exec_modes(CLI::App& verb, ExecArguments& arguments) {
       "Run this many of every 1000 seeds twice, to detect nondeterminism [0]");
   add("--record", arguments.record, "FILE",
       "Write the reproducer to FILE, which with --suite is a folder [under TMPDIR]");
+  add("--store", arguments.hunt.store, "FILE",
+      "List each failure in this store, for `list findings`, or in none [the store of hunt]");
   add("--shrink-time", arguments.shrink_time, "D",
       "Spend about this long on shrinking and explaining a failure [90s of processor time]");
   add_switch(verb, arguments.no_shrink, {"--no-shrink", "--shrink"},

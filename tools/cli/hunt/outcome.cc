@@ -28,8 +28,8 @@ int exit_code_of(const Hunt& hunt) {
 
 HuntOutcome::HuntOutcome(const HuntArguments& arguments)
     : arguments_(arguments), page_(arguments.html, arguments.json) {
-  std::vector<std::string> paths = arguments.reports.paths();
-  if (arguments.coverage.lcov) paths.push_back(*arguments.coverage.lcov);
+  std::vector<ReportPath> paths = arguments.reports.paths();
+  if (arguments.coverage.lcov) paths.push_back({*arguments.coverage.lcov, OutputKind::kLcov});
   check_report_paths(paths);
 }
 
@@ -79,7 +79,7 @@ int HuntOutcome::publish(Hunt& hunt, const Context& context, CodeCoverage covera
   ReportArguments files = arguments.reports;
   const ReportArguments streams = files.take_streams();
   if (write_reports(files)) {
-    for (const std::string& path : files.paths()) hunt.files.push_back(shell_word(path));
+    for (const auto& [path, kind] : files.paths()) hunt.files.push_back(shell_word(path));
   }
   outputs.attempt([&] { coverage.write_lcov(); });
   if (arguments.json) {

@@ -94,12 +94,11 @@ void shrink_written(Cycle& cycle, const Hunt& hunt, const HuntArguments& argumen
 
 void keep_reproducer(Cycle& cycle, Reproducer reproducer, const Selection& selection,
                      const HuntArguments& arguments, const Context& context, int number) {
-  const std::string path =
-      (fs::path(record_folder(arguments)) / file_name(reproducer, reproducer.seed, number))
-          .string();
   reproducer.about = fmt::format("{}: {}", reproducer.check, reproducer.message);
   reproducer.origin = origin_of(selection);
-  Cycle::keep(reproducer, path);
+  const std::string path =
+      Cycle::keep(reproducer, fs::path(record_folder(arguments)) /
+                                  file_name(reproducer, reproducer.seed, number));
   shrink_and_announce(cycle, reproducer, path, arguments);
   if (arguments.pages && !interrupted()) write_page_beside(path, context);
 }
@@ -130,8 +129,7 @@ std::string write_reproducer_of(const Hunt& hunt, const CampaignFinding& finding
   reproducer->about = fmt::format("{}: {}", finding.check.empty() ? finding.verdict : finding.check,
                                   reproducer->message);
   reproducer->origin = origin_of(selection);
-  Cycle::keep(*reproducer, path);
-  return path.string();
+  return Cycle::keep(*reproducer, path);
 }
 
 std::string extract_command(const Selection& selection, const std::string& store) {

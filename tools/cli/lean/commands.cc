@@ -76,7 +76,8 @@ void use_bundle(const std::string&, const std::vector<std::string>&, Scenario&) 
   throw PartsNotLinked();
 }
 std::vector<std::string> gaps_of_bundle(const Scenario&) { return {}; }
-Rebuilt rebuild_test(Reproducer&) { throw PartsNotLinked(); }
+std::string built_files_of(const Scenario&) { throw PartsNotLinked(); }
+Rebuilt rebuild_test(Reproducer&, const DriverContext&) { throw PartsNotLinked(); }
 bool has_lost_binary(const Reproducer&) { throw PartsNotLinked(); }
 RegressionResult check_command_regression(const Reproducer&, const Scenario&, uint32_t,
                                           const DriverContext&) {

@@ -195,14 +195,13 @@ std::string read_text(const fs::path& path) { return clean_text(read_file(path),
 
 void read_message(const fs::path& path, google::protobuf::Message* message) {
   FirstError error(path.native());
-  google::protobuf::TextFormat::Parser parser;
-  parser.RecordErrorsTo(&error);
+  TextParser parser(error);
   if (!parser.ParseFromString(read_text(path), message)) throw ConfigError(error.text);
 }
 
 void write_text(const fs::path& path, std::string_view text) {
   if (path.has_parent_path()) fs::create_directories(path.parent_path());
-  OutputFile file(path, OutputFile::Content::kVerbatim);
+  OutputFile file(path, OutputKind::kOwn, OutputFile::Content::kVerbatim);
   file.write(text);
   file.commit();
 }
@@ -223,11 +222,6 @@ ScratchFolder::ScratchFolder() {
 ScratchFolder::~ScratchFolder() {
   std::error_code ignored;
   fs::remove_all(path_, ignored);
-}
-
-ShellResult run_in(const fs::path& folder, const std::string& line) {
-  return run_shell_line(fmt::format("cd {} && {{ {}; }} </dev/null",
-                                    shell_word(fs::absolute(folder).string()), line));
 }
 
 }  // namespace seedbed::learn

@@ -119,7 +119,4 @@ class ScratchFolder {
   std::filesystem::path path_;
 };
 
-// Blocks. Runs `line` in a shell in `folder`. The line must come from an exercise, not a learner.
-ShellResult run_in(const std::filesystem::path& folder, const std::string& line);
-
 }  // namespace seedbed::learn

@@ -34,7 +34,7 @@ void print_part(const Json& part, const Attempt& attempt, const Context& context
 
 int grade_attempt(const Course& course, const Attempt& attempt, const GradeOptions& options) {
   std::optional<OutputFile> junit;
-  if (options.junit) junit.emplace(*options.junit);
+  if (options.junit) junit.emplace(*options.junit, OutputKind::kJUnit);
   Json parts = Json::array();
   const MarkingOptions& marking = options.batch.marking;
   int64_t points = 0;

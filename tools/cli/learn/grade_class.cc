@@ -51,8 +51,8 @@ void require_reference_to_pass(const Course& course, const Assignment& assignmen
   }
 }
 
-void replace_file(const std::string& path, const std::string& text) {
-  OutputFile file(path);
+void replace_file(const std::string& path, OutputKind kind, const std::string& text) {
+  OutputFile file(path, kind);
   file.write(text);
   file.commit();
 }
@@ -72,15 +72,16 @@ void write_grades(const std::vector<Entry>& entries, const Assignment& assignmen
   };
   const MarkingOptions& marking = options.batch.marking;
   if (is_due(options.csv))
-    replace_file(options.csv.value_or(""), grades_as_csv(entries, assignment));
+    replace_file(options.csv.value_or(""), OutputKind::kGrades, grades_as_csv(entries, assignment));
   if (is_due(options.junit)) {
-    replace_file(options.junit.value_or(""),
+    replace_file(options.junit.value_or(""), OutputKind::kJUnit,
                  grades_as_junit(entries_json(entries, assignment, marking)));
   }
   if (!options.gradescope || !is_final) return;
   const Grade& grade = entries.front().grade;
   if (has_points(grade)) {
-    replace_file(*options.gradescope, grade_for_gradescope(entries.front(), assignment, marking));
+    replace_file(*options.gradescope, OutputKind::kGradescope,
+                 grade_for_gradescope(entries.front(), assignment, marking));
   } else if (std::filesystem::is_regular_file(*options.gradescope)) {
     std::filesystem::remove(*options.gradescope);  // Gradescope would take any file for a grade
   }
@@ -131,9 +132,9 @@ int grade_class(const Course& course, const Assignment& assignment,
                 const std::vector<std::string>& submissions, const GradeOptions& options) {
   if (options.gradescope && submissions.size() > 1)
     throw ConfigError("--gradescope is for one submission: Gradescope grades each on its own");
-  for (const auto& path : {options.csv, options.junit, options.gradescope}) {
-    if (path && !std::filesystem::is_fifo(*path)) const OutputFile is_writable(*path);
-  }
+  if (options.csv) require_writable(*options.csv, OutputKind::kGrades);
+  if (options.junit) require_writable(*options.junit, OutputKind::kJUnit);
+  if (options.gradescope) require_writable(*options.gradescope, OutputKind::kGradescope);
   const Context& context = course.context();
   if (assignment.has_program() && !guest::support().obstacle.empty()) {
     fmt::print(stderr,

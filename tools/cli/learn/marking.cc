@@ -8,6 +8,8 @@
 
 #include "sim/child/child.h"
 #include "sim/child/command.h"
+#include "sim/child/native/private_project.h"
+#include "sim/child/native/tool_caches.h"
 #include "sim/core/crash/last_words.h"
 #include "sim/driver/load/program_files.h"
 #include "sim/learn/part_runs.h"
@@ -48,7 +50,7 @@ Mark late_mark(const MarkingOptions& options) {
   return failure(kInTime, "the runs did not end within " + limit_text(options.time_limit));
 }
 
-// Changes the environment, so it needs a process of its own.
+// Changes the environment, so it needs a process of its own. It builds in the working directory.
 Mark run_build(const Course& course, const Attempt& attempt) {
   const std::filesystem::path prefix =
       std::filesystem::path(course.context().executable).parent_path().parent_path();
@@ -61,7 +63,7 @@ Mark run_build(const Course& course, const Attempt& attempt) {
   setenv("SEEDBED_BUILD", script.c_str(), 1);
   std::string output;
   try {
-    Child shell({.line = R"(sh -c 'eval "$SEEDBED_BUILD"')", .directory = attempt.folder},
+    Child shell({.line = R"(sh -c 'eval "$SEEDBED_BUILD"')"},
                 {.step = std::chrono::hours(24), .memory_bytes = kBuildMemoryBytes});
     output = shell.run_to_end("");
   } catch (const ChildFailure& stopped) {
@@ -71,6 +73,20 @@ Mark run_build(const Course& course, const Attempt& attempt) {
   Mark mark = failure(kBuilds, "it does not build");
   mark.set_is_error(output.ends_with("\n127"));  // the shell has not found the compiler
   mark.set_explanation(output.substr(0, std::min(output.rfind('\n'), kBuildOutputKept)));
+  return mark;
+}
+
+// A build script of the submission may do anything, so only the folder `build` is kept. Changes the
+// working directory.
+Mark run_private_build(const Course& course, const Attempt& attempt) {
+  const std::filesystem::path folder = canonical(attempt.folder);
+  std::filesystem::current_path(folder);
+  PrivateProject project({.root = folder,
+                          .caches = caches_of_tool("xdg", variables_of_process()),
+                          .kept = {folder / "build"}});
+  Mark mark;
+  CHECK(mark.ParseFromString(
+      project.run([&] { return run_build(course, attempt).SerializeAsString(); })));
   return mark;
 }
 
@@ -105,7 +121,7 @@ std::optional<Mark> build_failure(const Course& course, const Attempt& attempt,
                                   const MarkingOptions& options) {
   if (!attempt.language.build().empty()) {
     Mark built = mark_in_child(
-        [&] { return run_build(course, attempt); }, options.build_limit,
+        [&] { return run_private_build(course, attempt); }, options.build_limit,
         failure(kBuilds, "the build did not end within " + limit_text(options.build_limit)));
     if (!built.passed()) return built;
   }

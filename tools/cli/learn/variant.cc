@@ -6,6 +6,7 @@
 #include <cmath>
 #include <vector>
 
+#include "sim/child/native/start.h"
 #include "sim/core/hash.h"
 #include "tools/cli/common/selection.h"
 #include "tools/cli/learn/students.h"
@@ -145,7 +146,9 @@ std::string Variant::ask_seedbed(const std::filesystem::path& folder,
   const Context& context = course_.context();
   const std::string& program =
       context.program.other_protocols.empty() ? context.executable : context.command();
-  return run_in(folder, shell_word(program) + " " + fill_in(arguments)).output;
+  const std::string line = fmt::format("cd {} && {} {}", shell_word(absolute(folder).string()),
+                                       shell_word(program), fill_in(arguments));
+  return run_natively({"sh", "-c", line}).output;
 }
 
 }  // namespace seedbed::learn

@@ -90,8 +90,10 @@ void fall_back_to_real_time(TestRequest& request) {
   request.scenario.data.set_real_time(true);
   for (const ProbeSpec& probe : request.scenario.protocol->probes) {
     if (probe.name == "maelstrom.no_supervisor")
-      fmt::print(stderr, "seedbed: warning: {} {}. The test runs in real time.\n", probe.meaning,
-                 obstacle);
+      fmt::print(stderr,
+                 "seedbed: warning: {} {}. The test runs in real time, and the files that the "
+                 "nodes write are not private.\n",
+                 probe.meaning, obstacle);
   }
 }
 

@@ -49,20 +49,22 @@ bool TestFolder::link_as(const fs::path& link) const {
   return true;
 }
 
-void TestFolder::log(std::string_view text) { log_ << masked(std::string(text)) << std::flush; }
+void TestFolder::log(std::string_view text) {
+  log_ << masked_quote(std::string(text)) << std::flush;
+}
 
 void TestFolder::log_of_node(size_t node, std::string_view text) {
-  node_logs_.at(node) << masked(std::string(text)) << std::flush;
+  node_logs_.at(node) << masked_quote(std::string(text)) << std::flush;
 }
 
 void TestFolder::finish(const harness::Report& report) {
-  OutputFile edn((path_ / "history.edn").string());
+  OutputFile edn((path_ / "history.edn").string(), OutputKind::kOwn);
   for (const harness::Op& op : report.history) edn.write(to_edn(op).line() + "\n");
   edn.commit();
-  OutputFile text((path_ / "history.txt").string());
+  OutputFile text((path_ / "history.txt").string(), OutputKind::kOwn);
   for (const harness::Op& op : report.history) text.write(to_text(op) + "\n");
   text.commit();
-  OutputFile results((path_ / "results.edn").string());
+  OutputFile results((path_ / "results.edn").string(), OutputKind::kOwn);
   results.write(report.results.indented() + "\n");
   results.commit();
   if (log_.fail() || std::any_of(node_logs_.begin(), node_logs_.end(),

@@ -5,6 +5,7 @@
 #include <cstdlib>
 #include <utility>
 
+#include "sim/child/native/start.h"
 #include "tools/cli/common/arguments.h"
 #include "tools/cli/common/interrupt.h"
 #include "tools/cli/common/page_file.h"
@@ -21,9 +22,9 @@ bool has_desktop() {
 
 // The browser gets a session of its own, so that Ctrl-C ends only the server.
 void start_browser(const std::string& address) {
-  const std::string line =
-      fmt::format("setsid -f xdg-open {} </dev/null >/dev/null 2>&1", shell_word(address));
-  if (std::system(line.c_str()) != 0) fmt::print(stderr, "warning: no browser could be started\n");
+  const char* const line = R"(setsid -f xdg-open "$0" >/dev/null 2>&1)";
+  if (!run_natively({"sh", "-c", line, address}).has_succeeded)
+    fmt::print(stderr, "warning: no browser could be started\n");
 }
 
 }  // namespace

@@ -126,7 +126,8 @@ int run_real(const RealRunArguments& arguments, const Selection& selection, uint
   }
   const InterruptGuard guard;
   std::unique_ptr<OutputFile> history_file;
-  if (arguments.history) history_file = std::make_unique<OutputFile>(*arguments.history);
+  if (arguments.history)
+    history_file = std::make_unique<OutputFile>(*arguments.history, OutputKind::kHistory);
   HistoryBuilder history;
   EventLog log(*resolved.protocol);
   std::vector<EventSink*> watchers;

@@ -132,10 +132,11 @@ std::string extent_of(const CostFile& table) {
 
 int save_costs(CompareArguments arguments, const Context& context) {
   const std::string path = *arguments.save_costs;
-  if (arguments.scenarios.empty() && std::filesystem::exists(path))
-    complete_from(read_cost_file(path), arguments);
+  // To renew a table is to replace it. Reading it shows that it is one.
+  const bool renews = arguments.scenarios.empty() && std::filesystem::exists(path);
+  if (renews) complete_from(read_cost_file(path), arguments);
   if (arguments.scenarios.empty()) throw ConfigError("SCENARIO is required");
-  OutputFile file(path);
+  OutputFile file(path, renews ? OutputKind::kOwn : OutputKind::kCosts);
   const MeasuredCosts measured = measure_scenarios(arguments, context);
   if (interrupted()) return kExitInterrupted;
   file.write(to_text(measured.table));

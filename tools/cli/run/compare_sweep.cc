@@ -154,6 +154,7 @@ class SweepCommand {
       for (const Verdict verdict : kFailures) {
         so_far.unexpected += compared.measures.verdicts[static_cast<size_t>(verdict)];
       }
+      warn_if_cut_off(compared, context_.program.name);
       record(point, compared);
       if (result_.grid.axes.empty()) compared_.push_back(std::move(compared));
     }

@@ -13,6 +13,7 @@
 #include "sim/child/real_deadline.h"
 #include "sim/core/check.h"
 #include "sim/driver/examples/trials.h"
+#include "sim/driver/files/output_file.h"
 #include "sim/driver/files/reproducer_files.h"
 #include "sim/driver/load/named_programs.h"
 #include "sim/explore/explain/likelihood.h"
@@ -300,6 +301,7 @@ int explain_subject(const ExplainArguments& arguments, const Context& context) {
   const ExplainSubject subject = subject_of(arguments, context);
   ExplainOptions options = explain_options(arguments, subject.reproducer.scenario);
   const InterruptReport interrupt(fmt::format("{}: interrupted\n", context.program.name));
+  if (arguments.passing) require_replaceable(*arguments.passing, OutputKind::kReproducer);
   PageFile page(arguments.html, /*quiet=*/arguments.json);
   Runner runner;
   const auto deadline = std::chrono::steady_clock::now() + options.time;
@@ -345,7 +347,11 @@ int explain_subject(const ExplainArguments& arguments, const Context& context) {
   page.write(failing.scenario, run.result, trace, context,
              {.script = &failing.script, .reproduce = subject.reproduce, .explanation = json});
   if (passing) {
-    write_reproducer(*arguments.passing, *passing);
+    const std::string path = place_for_reproducer(*arguments.passing, *passing);
+    write_reproducer(path, *passing);
+    if (path != *arguments.passing)
+      fmt::print(stderr, "{}: {} has a failure, so the passing run is in {}\n",
+                 context.program.name, *arguments.passing, path);
   } else if (arguments.passing) {
     fmt::print(stderr, "{}: {}, so {} is not written\n", context.program.name,
                account.change.empty() ? "no passing run was found" : "the time ran out",

@@ -205,7 +205,7 @@ void record_failing_run(const fs::path& folder, RegressRow& row) {
   if (fs::equivalent(path, row.file, error))
     throw ConfigError(fmt::format("--record would replace {}: name another folder", path.string()));
   row.recorded = path.string();
-  if (row.result.failing) Cycle::keep(*row.result.failing, path);
+  if (row.result.failing) row.recorded = Cycle::keep(*row.result.failing, path);
 }
 
 RegressRow check_file(Cycle& cycle, const fs::path& file, const fs::path& directory,

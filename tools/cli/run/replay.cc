@@ -220,7 +220,8 @@ int replay_file(ReplayArguments arguments, const Context& context) {
   arguments.trace = find_reproducer(arguments.typed, context);
   const std::string content = read_run_file(arguments.trace);
   std::unique_ptr<OutputFile> trace;
-  if (arguments.new_trace) trace = std::make_unique<OutputFile>(*arguments.new_trace);
+  if (arguments.new_trace)
+    trace = std::make_unique<OutputFile>(*arguments.new_trace, OutputKind::kTrace);
   return looks_like_reproducer(content)
              ? replay_reproducer(arguments, content, trace.get(), context)
              : replay_trace(arguments, content, trace.get(), context);

@@ -185,12 +185,15 @@ std::string as_called(const Context& context, const Selection& selection, uint64
   return fmt::format("{} run {} --seed {}", context.called, selection.arguments, seed_text(seed));
 }
 
-void keep_run(const std::string& path, const Selection& selection, uint64_t seed,
-              const Executed& executed, const Context& context) {
+// Returns the path that it has used.
+std::string keep_run(const std::string& wanted, const Selection& selection, uint64_t seed,
+                     const Executed& executed, const Context& context) {
   Reproducer kept = executed.recording ? *executed.recording
                                        : make_reproducer(selection, seed, executed.result, context);
   kept.origin = origin_of(selection);
+  std::string path = place_for_reproducer(wanted, kept);
   write_reproducer(path, kept);
+  return path;
 }
 
 // A file that could not be written is removed from `arguments`, so that no report names it.
@@ -209,8 +212,9 @@ int run_once(RunArguments arguments, const Context& context) {
   }
   const InterruptReport interrupt(fmt::format("{}: interrupted; the same run again: {}\n",
                                               context.program.name, selection.reproduce(seed)));
+  if (arguments.record) require_replaceable(*arguments.record, OutputKind::kReproducer);
   std::unique_ptr<OutputFile> trace;
-  if (arguments.trace) trace = std::make_unique<OutputFile>(*arguments.trace);
+  if (arguments.trace) trace = std::make_unique<OutputFile>(*arguments.trace, OutputKind::kTrace);
   PageFile page(arguments.html, arguments.json);
   EventLog log(*selection.scenario.protocol);
   const Executed executed = execute(arguments, selection, seed, context, log, trace.get(), page);
@@ -226,7 +230,9 @@ int run_once(RunArguments arguments, const Context& context) {
     });
   };
   write(arguments.trace, [&] { trace->commit(); });
-  write(arguments.record, [&] { keep_run(*arguments.record, selection, seed, executed, context); });
+  write(arguments.record, [&] {
+    arguments.record = keep_run(*arguments.record, selection, seed, executed, context);
+  });
   if (arguments.json) write_page();
   auto small = arguments.json ? nullptr : small_run_of(selection.scenario, result, context);
   if (small != nullptr && !small->is_small()) small.reset();

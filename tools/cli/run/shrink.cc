@@ -62,14 +62,17 @@ std::string file_name(const Reproducer& reproducer) {
 
 std::string out_path(const ShrinkArguments& arguments, const Reproducer& reproducer,
                      const Context& context) {
-  if (arguments.out) return *arguments.out;
+  if (arguments.out) {
+    require_replaceable(*arguments.out, OutputKind::kReproducer);
+    return place_for_reproducer(*arguments.out, reproducer);
+  }
   const fs::path directory = regressions_directory(context);
   std::error_code error;
   fs::create_directories(directory, error);
   if (error) {
     throw ConfigError(fmt::format("{}: {}; say --out FILE", directory.string(), error.message()));
   }
-  return place_in(directory, file_name(reproducer)).string();
+  return place_for_reproducer(place_in(directory, file_name(reproducer)), reproducer);
 }
 
 std::string sentence(const Reproducer& best, const Reproducer& original) {

@@ -3,6 +3,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <map>
 #include <memory>
 #include <set>
 
@@ -81,12 +82,20 @@ History only_key(History history, const std::string& wanted) {
   return History(std::move(parts));
 }
 
+OutputKind kind_of_export(const std::string& format) {
+  const std::map<std::string, OutputKind> kinds{
+      {"seedbed", OutputKind::kHistory},   {"jepsen-edn", OutputKind::kJepsenHistory},
+      {"perfetto", OutputKind::kPerfetto}, {"shiviz", OutputKind::kShiviz},
+      {"mermaid", OutputKind::kMermaid},   {"pcapng", OutputKind::kPcapng}};
+  return kinds.at(format);
+}
+
 int write_export(std::string_view bytes, const ExportArguments& arguments, const Context& context) {
   if (!arguments.out) {
     print_file_content(bytes);
     return kExitExpected;
   }
-  OutputFile file(*arguments.out);
+  OutputFile file(*arguments.out, kind_of_export(arguments.to));
   file.write(bytes);
   file.commit();
   fmt::print(stderr, "{}: wrote {}\n", context.program.name, *arguments.out);

@@ -135,19 +135,25 @@ WorkerTask BatchHunt::task_of_seeds(Batch& batch, uint64_t part, uint64_t parts,
   const auto work = [=, this, &batch](const MessageSocket& parent) {
     const Duration begin = coarse_real_time();
     Duration last{};
+    bool has_kept = false;
     for (uint64_t number = part; number <= seeds; number += parts) {
       const Duration now = coarse_real_time();
       if (number > certain && now - begin + last > budget) return;
       const BatchRun run = run_numbered(number);
       const BatchOutcome outcome = run_batch(call_of(batch, run), run, plan_);
+      const bool keeps = !has_kept && shows_new_failure(batch, outcome);
+      has_kept |= keeps;
       parent.send(to_message(
-          WorkerJson{number, to_message(outcome.report), result_lines_of(outcome.results)}));
+          WorkerJson{number, to_message(outcome.report), result_lines_of(outcome.results),
+                     keeps ? keep_run(batch, run, outcome.report, parent) : ""}));
       if (outcome.report.kind == SeedReport::Kind::kGap || !outcome.results.is_known) return;
       last = coarse_real_time() - now;
     }
   };
   const auto take = [this, &batch](const std::string& text) {
     const WorkerJson json = WorkerJson::parse(text);
+    if (const auto file = json.at(3).get<std::string>(); !file.empty())
+      first_reproducers_.insert(file);
     count(batch, run_numbered(json.at(0).get<uint64_t>()),
           {parse_seed_report(json.at(1).get<std::string>()),
            runners::read_result_lines(json.at(2).get<std::string>())});
@@ -157,6 +163,44 @@ WorkerTask BatchHunt::task_of_seeds(Batch& batch, uint64_t part, uint64_t parts,
     if (!time) note_gap(batch, "a run has exceeded --run-timeout, or its worker has died");
   };
   return {work, take, note_loss};
+}
+
+// True unless the tests that have failed are known to fail alone too.
+bool BatchHunt::shows_new_failure(const Batch& batch, const BatchOutcome& outcome) const {
+  if (outcome.report.kind != SeedReport::Kind::kFailure) return false;
+  return outcome.results.first_failure() == nullptr ||
+         std::ranges::any_of(batch.members, [&](size_t i) {
+           return records_[i].failures.empty() &&
+                  end_in_batch(records_[i].test, outcome.results) == TestEnd::kFailed;
+         });
+}
+
+std::string BatchHunt::keep_run(const Batch& batch, const BatchRun& run, const SeedReport& report,
+                                const MessageSocket& parent) const {
+  // A later build finds the tests again by their names.
+  runners::SuiteTest call = call_of_tests(records_, batch.members.back(),
+                                          {batch.members.begin(), batch.members.end() - 1}, run);
+  const runners::SuiteTest whole = call_of(batch, run);
+  call.command = whole.command;
+  call.directory = whole.directory;
+  call.id = whole.id;
+  SuiteJob job(call, 0, plan_, parent);
+  job.name_as(batch.tests->name + " (tests together)");
+  call.name = "together";
+  return job.keep(run.seed, reproducer_path_of(call, {.identity = report.identity}, plan_),
+                  context_);
+}
+
+void BatchHunt::withdraw_first_reproducers() {
+  for (const std::string& file : first_reproducers_) {
+    if (context_.interrupted()) {
+      summary_.warnings.push_back("tests have failed together, and this file repeats that: " +
+                                  file);
+      summary_.needs_binaries = true;
+    } else {
+      plan_.search.kept.withdraw(file);
+    }
+  }
 }
 
 void BatchHunt::count(Batch& batch, const BatchRun& run, const BatchOutcome& outcome) {
@@ -209,6 +253,8 @@ TestNumbers BatchHunt::compare_with_tests_alone() {
   for (auto& [test, call] : completed_) {
     TestRecord& record = records_[test];
     if (std::ranges::any_of(record.failures, &TestFailure::needs_others)) continue;
+    for (const TestFailure& failure : record.failures)
+      plan_.search.kept.withdraw(failure.reproducer);
     record = {.test = std::move(call),
               .runs = 1,
               .passes = 1,

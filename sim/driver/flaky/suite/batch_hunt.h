@@ -9,6 +9,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -30,6 +31,9 @@ class BatchHunt {
   // others gets a fresh record, whose command has those too. Returns the positions of such tests.
   TestNumbers compare_with_tests_alone();
   const BatchSummary& summary() const { return summary_; }
+  // A failing run of a batch gets a reproducer at once. This removes those, since the failures have
+  // got their own by now. After an interrupt they stay, and the summary names them.
+  void withdraw_first_reproducers();
 
  private:
   using Search = std::function<std::optional<FewestTests>(BatchSearch&)>;
@@ -58,6 +62,10 @@ class BatchHunt {
   runners::SuiteTest call_of(const Batch& batch, const BatchRun& run) const;
   WorkerTask task_of_seeds(Batch& batch, uint64_t part, uint64_t parts,
                            std::optional<Duration> time);
+  bool shows_new_failure(const Batch& batch, const BatchOutcome& outcome) const;
+  // In a worker. Returns the reproducer's path, or "".
+  std::string keep_run(const Batch& batch, const BatchRun& run, const SeedReport& report,
+                       const MessageSocket& parent) const;
   void count(Batch& batch, const BatchRun& run, const BatchOutcome& outcome);
   void note_gap(Batch& batch, const std::string& cause);
   const Batch* own_batch_of(size_t test) const;
@@ -76,6 +84,7 @@ class BatchHunt {
   std::vector<Batch> batches_;
   std::map<size_t, runners::SuiteTest> completed_;  // the commands of the tests that need others
   BatchSummary summary_;
+  std::set<std::string> first_reproducers_;
 };
 
 }  // namespace seedbed

@@ -3,9 +3,11 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cctype>
 #include <utility>
 
 #include "sim/child/secrets/secrets.h"
+#include "sim/core/hash.h"
 #include "sim/core/join.h"
 #include "sim/driver/cycle.h"
 #include "sim/driver/flaky/search.h"
@@ -59,14 +61,30 @@ SeedReport parse_seed_report(const std::string& text) {
           fields.at(3).get<bool>(), fields.at(4).get<bool>()};
 }
 
+// The hash tells apart the names that differ only in what a file's name leaves out.
+std::string reproducer_path_of(const runners::SuiteTest& test, const TestFailure& failure,
+                               const SuitePlan& plan) {
+  constexpr size_t kMaxLength = 80;
+  std::string name = test.name.substr(0, kMaxLength);
+  std::ranges::replace_if(
+      name, [](unsigned char c) { return std::isalnum(c) == 0; }, '_');
+  uint64_t hash =
+      hash_bytes(test.directory.native() + test.id + failure.identity, failure.max_stall_ms);
+  // The command of a built test names a temporary folder.
+  if (test.is_built) hash = mix(hash, hash_bytes(test.group + test.name));
+  for (const std::string& word : test.is_built ? runners::CommandWords() : test.command)
+    hash = mix(hash, hash_bytes(word));
+  return plan.folder / fmt::format("{}-{:06x}{}", name, hash & 0xffffff, kReproducerSuffix);
+}
+
 SuiteJob::SuiteJob(const runners::SuiteTest& test, int max_stall_ms, const SuitePlan& plan,
                    const MessageSocket& parent)
     : max_stall_ms_(max_stall_ms), plan_(plan), search_(plan.search), parent_(parent) {
-  // A replay asks the suite's command for the private values that it has added.
+  // `regress` asks the suite's command for the private values that it has added.
   const auto is_private = [&](const std::string& word) {
     return concealed(word) != word && std::ranges::count(plan.command, word) == 0;
   };
-  if (test.is_built || std::ranges::any_of(test.command, is_private))
+  if (test.is_built || plan.has_built_files || std::ranges::any_of(test.command, is_private))
     search_.build = describe_build(test, plan);
   std::filesystem::current_path(test.directory);
   scenario_ = scenario_of(test, plan.scenario, max_stall_ms);
@@ -74,6 +92,7 @@ SuiteJob::SuiteJob(const runners::SuiteTest& test, int max_stall_ms, const Suite
   search_.hunt.time.reset();
   search_.keeps_going = false;
   search_.seeks_others = false;
+  search_.name = test.group + " " + test.name;
 }
 
 void SuiteJob::send(const SeedReport& report) const { parent_.send(to_message(report)); }
@@ -123,12 +142,20 @@ bool SuiteJob::passes_without_stalls(uint64_t seed) const {
   return Runner().run(calm, seed).verdict == Verdict::kPass;
 }
 
-void SuiteJob::explain(uint64_t seed, bool has_passed, uint64_t seeds_per_failure,
+std::string SuiteJob::keep(uint64_t seed, const std::string& reproducer,
+                           const DriverContext& context) {
+  search_.record = reproducer;
+  return keep_failing_seed(scenario_, seed, search_, context);
+}
+
+void SuiteJob::explain(const TestFailure& failure, bool has_passed, uint64_t seeds_per_failure,
                        const std::string& reproducer, const DriverContext& context) {
+  const uint64_t seed = failure.lowest.seed;
   search_.seeds_per_failure = seeds_per_failure;
   search_.hunt.first_seed = seed;
   search_.hunt.seeds = 1;
-  search_.record = reproducer;
+  search_.replaces_record = !failure.reproducer.empty();
+  search_.record = search_.replaces_record ? failure.reproducer : reproducer;
   const DriverContext silent{.protocols = context.protocols,
                              .revision = context.revision,
                              .interrupted = context.interrupted};

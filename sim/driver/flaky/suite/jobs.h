@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <utility>
 
 #include "sim/child/message_socket.h"
 #include "sim/driver/flaky/suite/suite_hunt.h"
@@ -27,6 +28,10 @@ SeedReport report_of_run(const RunResult& result);
 std::string to_message(const SeedReport& report);
 SeedReport parse_seed_report(const std::string& text);
 
+// The path in the plan's folder for a reproducer of that failure.
+std::string reproducer_path_of(const runners::SuiteTest& test, const TestFailure& failure,
+                               const SuitePlan& plan);
+
 // Lives in a worker process, whose directory it changes. Each function blocks.
 class SuiteJob {
  public:
@@ -34,14 +39,18 @@ class SuiteJob {
   SuiteJob(const runners::SuiteTest& test, int max_stall_ms, const SuitePlan& plan,
            const MessageSocket& parent);
 
+  // For FailureSearchOptions::name, which is that of the test by default.
+  void name_as(std::string name) { search_.name = std::move(name); }
   // Sends a SeedReport for each seed, in order.
   void run_seeds(const SeedSlice& seeds) const;
   // For `tests` with the same command as the job's own. Sends a SeedReport for their shared start,
   // and then one for each, in order.
   void run_tests(const std::vector<const runners::SuiteTest*>& tests, uint64_t seed) const;
-  // Shrinks the run of that failing seed into the file `reproducer`, and sends one message.
-  // `has_passed` says whether any seed of the test has.
-  void explain(uint64_t seed, bool has_passed, uint64_t seeds_per_failure,
+  // Writes the run of that failing seed into a file like `reproducer`. Returns its path, or "".
+  std::string keep(uint64_t seed, const std::string& reproducer, const DriverContext& context);
+  // Shrinks the run of the lowest seed of `failure` into its reproducer, or if it has none into a
+  // file like `reproducer`. Sends one message. `has_passed` says whether any seed of the test has.
+  void explain(const TestFailure& failure, bool has_passed, uint64_t seeds_per_failure,
                const std::string& reproducer, const DriverContext& context);
 
  private:

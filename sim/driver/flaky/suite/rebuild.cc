@@ -6,17 +6,20 @@
 #include <set>
 
 #include "sim/child/command.h"
+#include "sim/child/host/built_files.h"
+#include "sim/child/host/project.h"
 #include "sim/child/quoted_word.h"
 #include "sim/child/secrets/secrets.h"
+#include "sim/child/temporary_root.h"
 #include "sim/core/check.h"
 #include "sim/core/join.h"
 #include "sim/driver/files/shell_words.h"
-#include "sim/driver/files/write_back.h"
 #include "sim/driver/flaky/go_test_binary.h"
 #include "sim/driver/flaky/runner_host.h"
 #include "sim/driver/flaky/test_scenario.h"
 #include "sim/explore/reproducer.pb.h"
 #include "sim/explore/reproducer/replay/manifest.h"
+#include "sim/programs/plan/options.pb.h"
 
 namespace seedbed {
 namespace {
@@ -91,6 +94,7 @@ const SuiteTest& built_test(const runners::TestName& wanted, const std::vector<S
 struct BuiltCall {
   SuiteTest call;
   std::set<std::string> binaries;  // of its tests
+  std::string setting_of_files;
 };
 
 // Only `env` and its assignments precede the absolute path of the binary.
@@ -102,18 +106,24 @@ std::string binary_of_test(const SuiteTest& test) {
 }
 
 BuiltCall build_again(const explore::TestBuild& build, const Scenario& scenario,
-                      const std::filesystem::path& folder) {
+                      const std::filesystem::path& folder, const DriverContext& context) {
   if (build.word().empty()) throw ConfigError("origin.build has no command");
   const WorkingDirectory within(std::filesystem::path(".") / scenario.data.directory() /
                                 build.directory());
   CommandWords command;
   for (const std::string& word : build.word()) command.push_back(revealed(word));
-  RunnerHost host({.scenario = scenario, .folder = folder});
+  if (const auto missing = referenced_secrets(join_with(command, " ")); !missing.empty()) {
+    throw ConfigError(
+        fmt::format("the suite's command needs the real value of {}, which no "
+                    "reproducer holds: set that variable",
+                    join_with(missing, ", ")));
+  }
+  RunnerHost host({.scenario = scenario, .folder = folder, .note = context.note});
   const runners::SuiteRequest request = host.request_for(command, std::filesystem::current_path());
   const std::vector<SuiteTest> tests = test_runner_for(request, build.runner()).list(request);
   const SuiteTest& test = built_test({build.group(), build.test()}, tests, build);
   std::set<std::string> binaries{binary_of_test(test)};
-  if (!build.has_together()) return {test, binaries};
+  if (!build.has_together()) return {test, binaries, host.setting_of_built_files()};
   std::vector<SuiteTest> others;
   for (const auto& other : build.together().other()) {
     others.push_back(built_test({other.group(), other.name()}, tests, build));
@@ -123,7 +133,7 @@ BuiltCall build_again(const explore::TestBuild& build, const Scenario& scenario,
   }
   if (test.batch == nullptr) throw ConfigError(test.name + " no longer runs together with others");
   const runners::TestOrder order{build.together().order_seed(), build.together().shuffles()};
-  return {together_with(test, others, order), binaries};
+  return {together_with(test, others, order), binaries, host.setting_of_built_files()};
 }
 
 // Removes the old binary, which says nothing about the present code. Returns its digest.
@@ -153,7 +163,8 @@ std::shared_ptr<const explore::TestBuild> describe_build(const SuiteTest& test,
   const auto names_folder = [&](const std::string& word) {
     return word.find(plan.folder_of_binaries.native()) != std::string::npos;
   };
-  if (std::ranges::any_of(test.command, names_folder)) build->set_folder(plan.folder_of_binaries);
+  if (plan.has_built_files || std::ranges::any_of(test.command, names_folder))
+    build->set_folder(plan.folder_of_binaries);
   if (!test.is_together) return build;
   explore::TestBuild::Together& together = *build->mutable_together();
   together.set_order_seed(test.order.seed);
@@ -166,26 +177,41 @@ std::shared_ptr<const explore::TestBuild> describe_build(const SuiteTest& test,
   return build;
 }
 
-bool has_lost_binary(const Reproducer& reproducer) {
-  const explore::TestBuild* const build = reproducer.origin.build.get();
-  std::error_code ignored;
-  return build != nullptr && !build->folder().empty() &&
-         !std::filesystem::exists(build->folder(), ignored);
+std::string built_files_of(const Scenario& scenario) {
+  const auto* const options = dynamic_cast<const servers::wire::Options*>(scenario.options.get());
+  return options == nullptr ? "" : options->exec().built_files();
 }
 
-Rebuilt rebuild_test(Reproducer& reproducer) {
+bool has_lost_binary(const Reproducer& reproducer) {
+  const explore::TestBuild* const build = reproducer.origin.build.get();
+  if (build == nullptr) return false;
+  std::error_code ignored;
+  if (const std::string folder = built_files_of(reproducer.scenario); !folder.empty()) {
+    const std::optional<BuiltFiles> built = read_built_files(folder);
+    const auto directory =
+        canonical(std::filesystem::path(".") / reproducer.scenario.data.directory(), ignored);
+    // They may be those of another checkout.
+    if (!built || !lies_in(directory.native(), built->project)) return true;
+  }
+  return !build->folder().empty() && !std::filesystem::exists(build->folder(), ignored);
+}
+
+Rebuilt rebuild_test(Reproducer& reproducer, const DriverContext& context) {
   run::Scenario& data = reproducer.scenario.data;
   std::shared_ptr<const explore::TestBuild>& build = reproducer.origin.build;
   if (build == nullptr) build = build_of_older_reproducer(data);
   if (build == nullptr)
     return has_variables_of_cargo(data) ? Rebuilt::kUnknownCommand : Rebuilt::kNothing;
   const std::filesystem::path folder = make_scratch_folder();
-  const auto [test, binaries] = build_again(*build, reproducer.scenario, folder);
+  set_field(reproducer.scenario, "options.exec.built_files=");
+  const auto [test, binaries, setting_of_files] =
+      build_again(*build, reproducer.scenario, folder, context);
   const auto now = std::make_shared<explore::TestBuild>(*build);
   now->set_folder(folder);
   build = now;
   data.set_command(without_placeholders(line_of_words(test.command)));
   set_fields(reproducer.scenario, settings_of(test));
+  set_field(reproducer.scenario, setting_of_files);
   bool is_same = true;
   for (const std::string& binary : binaries)
     is_same &= take_binary_from(reproducer.manifest, binary) == digest_of_file(binary);

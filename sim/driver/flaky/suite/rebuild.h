@@ -13,6 +13,9 @@ namespace seedbed {
 std::shared_ptr<const explore::TestBuild> describe_build(const runners::SuiteTest& test,
                                                          const SuitePlan& plan);
 
+// The folder of options.exec.built_files; empty if the scenario has none.
+std::string built_files_of(const Scenario& scenario);
+
 // True if the temporary files that the command of a suite's reproducer needs are gone.
 bool has_lost_binary(const Reproducer& reproducer);
 
@@ -26,6 +29,6 @@ enum class Rebuilt : uint8_t {
 // Blocks. Builds the test of a suite's reproducer, which then runs the new binary. That may be a
 // temporary copy, which ends with this process. Throws ConfigError if the build fails, or if the
 // test is gone.
-Rebuilt rebuild_test(Reproducer& reproducer);
+Rebuilt rebuild_test(Reproducer& reproducer, const DriverContext& context);
 
 }  // namespace seedbed

@@ -8,15 +8,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cctype>
 #include <deque>
 #include <list>
 #include <optional>
 #include <set>
 
 #include "sim/child/usage_clock.h"
-#include "sim/core/hash.h"
-#include "sim/driver/files/reproducer_files.h"
 #include "sim/driver/flaky/suite/batch_hunt.h"
 #include "sim/driver/flaky/suite/jobs.h"
 #include "sim/driver/flaky/suite/waiting_seeds.h"
@@ -52,21 +49,6 @@ std::string real_time_text(Duration time) {
   return fmt::format("{:.1f} s", std::chrono::duration<double>(time).count());
 }
 
-// The hash tells apart the names that differ only in what a file's name leaves out.
-std::string reproducer_name_of(const SuiteTest& test, const TestFailure& failure) {
-  constexpr size_t kMaxLength = 80;
-  std::string name = test.name.substr(0, kMaxLength);
-  std::ranges::replace_if(
-      name, [](unsigned char c) { return std::isalnum(c) == 0; }, '_');
-  uint64_t hash =
-      hash_bytes(test.directory.native() + test.id + failure.identity, failure.max_stall_ms);
-  // The command of a built test names a temporary folder.
-  if (test.is_built) hash = mix(hash, hash_bytes(test.group + test.name));
-  for (const std::string& word : test.is_built ? runners::CommandWords() : test.command)
-    hash = mix(hash, hash_bytes(word));
-  return fmt::format("{}-{:06x}{}", name, hash & 0xffffff, kReproducerSuffix);
-}
-
 void keep_lowest(std::optional<SeedFinding>& kept, const SeedFinding& found) {
   if (!kept || found.seed < kept->seed) kept = found;
 }
@@ -87,13 +69,12 @@ void add_failure(TestRecord& record, const SeedReport& report, uint64_t seed, in
 }
 
 // Removes the entries of add_failure() that have turned out to be no race.
-void drop_repeated_timeouts(TestRecord& record) {
+void drop_repeated_timeouts(TestRecord& record, const KeptFailures& kept) {
   std::set<std::string> known;
   std::erase_if(record.failures, [&](const TestFailure& failure) {
     if (failure.call || known.insert(failure.identity).second || failure.kind == FailureKind::kRace)
       return false;
-    std::error_code ignored;
-    std::filesystem::remove(failure.reproducer, ignored);
+    kept.withdraw(failure.reproducer);
     return true;
   });
 }
@@ -127,6 +108,7 @@ class SuiteHunt {
       for (Entry& entry : entries_) go_below_margin(entry);
     } while (!context_.interrupted() && time_left() > Duration::zero() &&
              std::ranges::any_of(entries_, wants));
+    batches_.withdraw_first_reproducers();
     return batches_.summary();
   }
 
@@ -172,6 +154,8 @@ class SuiteHunt {
     std::deque<Run> runs;  // that it has yet to report; never empty
     WorkerProcess process;
     TestFailure* explained = nullptr;
+    std::optional<size_t> kept;  // the position of the failure whose first reproducer it writes
+    bool follows_interrupt = false;
     bool is_starting = false;  // the start that its tests share
     Duration turn{};           // of each run, at least
     SuiteClock::time_point seed_began = SuiteClock::now();
@@ -202,10 +186,50 @@ class SuiteHunt {
       }
       if (jobs_.empty()) return;
       show_progress_of_seeds();
-      if (const auto job = wait_for_job(); job != jobs_.end()) take_seed_report(job);
+      if (const auto job = wait_for_job(); job != jobs_.end())
+        job->kept ? take_reproducer(job) : take_seed_report(job);
       end_late_jobs();
     }
-    while (!jobs_.empty()) end_job(jobs_.begin());
+    while (!jobs_.empty()) {
+      const auto job = jobs_.begin();
+      job->kept ? take_reproducer(job) : end_job(job);
+    }
+    // No explanation follows an interrupt.
+    while (context_.interrupted() && start_keeping_failure()) take_reproducer(jobs_.begin());
+  }
+
+  // A failure gets a reproducer at once, so that a kill cannot lose it. Its explanation replaces
+  // that.
+  bool start_keeping_failure() {
+    for (Entry& entry : entries_) {
+      std::vector<TestFailure>& failures = entry.record.failures;
+      for (size_t i = 0; i < std::min(failures.size(), kMaxExplainedFailures); ++i) {
+        TestFailure& failure = failures[i];
+        if (failure.call || failure.is_explained || std::exchange(failure.is_kept, true)) continue;
+        const SuiteTest& test = entry.record.test;
+        const auto keep = [&](const MessageSocket& parent) {
+          parent.send(
+              SuiteJob(test, failure.max_stall_ms, plan_, parent)
+                  .keep(failure.lowest.seed, reproducer_path_of(test, failure, plan_), context_));
+        };
+        Job& job = jobs_.emplace_back(std::deque<Run>{{&entry, failure.lowest.seed}}, keep);
+        job.kept = i;
+        job.follows_interrupt = context_.interrupted();
+        return true;
+      }
+    }
+    return false;
+  }
+
+  // Blocks until the job has ended.
+  void take_reproducer(Jobs::iterator job) {
+    TestFailure& failure = job->runs.front().entry->record.failures.at(job->kept.value_or(0));
+    const std::optional<std::string> path = job->process.socket().receive();
+    failure.reproducer = path.value_or("");
+    // An interrupt may have reached this worker too, but none that starts later.
+    if (!path && context_.interrupted() && !job->follows_interrupt) failure.is_kept = false;
+    job->process.finish();
+    jobs_.erase(job);
   }
 
   // Only an explanation shows a margin, so the last quarter of --time comes after the first ones.
@@ -240,7 +264,7 @@ class SuiteHunt {
   }
 
   void go_below_margin(Entry& entry) const {
-    drop_repeated_timeouts(entry.record);
+    drop_repeated_timeouts(entry.record, plan_.search.kept);
     for (const TestFailure& failure : entry.record.failures) {
       if (failure.kind != FailureKind::kTightTimeout || failure.needs_others()) continue;
       const int below = max_stall_below(failure.shortest_stall_us, plan_.scenario);
@@ -283,6 +307,7 @@ class SuiteHunt {
   }
 
   bool start_job() {
+    if (start_keeping_failure()) return true;
     Entry* next = nullptr;
     for (Entry& entry : entries_) {
       if (is_ready(entry) && (next == nullptr || entry.had() < next->had())) next = &entry;
@@ -363,8 +388,8 @@ class SuiteHunt {
                      : record.runs / failure.seeds.size();
     const auto explain = [&](const MessageSocket& parent) {
       SuiteJob(test, failure.max_stall_ms, plan_, parent)
-          .explain(failure.lowest.seed, record.passes > 0, seeds_per_failure,
-                   plan_.folder / reproducer_name_of(test, failure), context_);
+          .explain(failure, record.passes > 0, seeds_per_failure,
+                   reproducer_path_of(test, failure, plan_), context_);
     };
     jobs_.emplace_back(std::deque<Run>{{&entry, failure.lowest.seed}}, explain).explained =
         &failure;
@@ -439,6 +464,7 @@ class SuiteHunt {
   void end_late_jobs() {
     for (auto next = jobs_.begin(); next != jobs_.end();) {
       const auto job = next++;
+      if (job->kept) continue;  // it repeats a run that has ended
       Entry& entry = *job->runs.front().entry;
       const uint64_t seed = job->runs.front().seed;
       if (job->usage.is_due()) job->usage.add(usage_of_trees({job->process.pid()}));

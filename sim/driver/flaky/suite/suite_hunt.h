@@ -20,7 +20,8 @@ struct SuitePlan {
   bool shuffles = false;         // the tests run together in other orders too
   std::filesystem::path folder;  // for the reproducers
   std::filesystem::path folder_of_binaries;
-  Scenario scenario;  // of `exec`, with the user's settings
+  bool has_built_files = false;  // there, which `scenario` names
+  Scenario scenario;             // of `exec`, with the user's settings
 };
 
 // Blocks, and forks. Fills in `records`, and ends early at an interrupt.

@@ -41,6 +41,7 @@ struct TestFailure {
   // Set if the failure was found in a run of several tests. It has the others that matter.
   std::optional<runners::SuiteTest> call = {};
   bool has_fewest_tests = false;  // in `call`
+  bool is_kept = false;           // a worker has been told to write its first reproducer
   // The other fields describe the lowest seed, shrunk.
   bool is_explained = false;
   bool is_doubtful = false;  // Seedbed itself may be the cause
@@ -102,6 +103,7 @@ struct TestRecord {
 struct BatchSummary {
   uint64_t runs = 0;
   std::vector<std::string> warnings;
+  bool needs_binaries = false;  // for a reproducer that no record has
 };
 
 }  // namespace seedbed

@@ -4,6 +4,7 @@
 #include <cstring>
 #include <filesystem>
 
+#include "sim/child/host/built_files.h"
 #include "sim/child/host/host_view.h"
 #include "sim/child/secrets/secrets.h"
 #include "sim/core/guard.h"
@@ -68,6 +69,7 @@ class FileLayout {
   std::shared_ptr<guest::RootFiles> make() {
     root_->is_read_only = files_.is_read_only;
     if (!files_.copies.empty()) add_copies();
+    if (!files_.built_files.empty()) add_built_files();
     for (const auto& [target, mount] : mounts_of(machine_, guest_)) add_mount(target, mount);
     if (!files_.directory.empty() || image_ != nullptr)
       root_->start_directory = root_->add_folder(
@@ -106,6 +108,17 @@ class FileLayout {
     std::vector<std::string> ignored = files_.ignored_in_context;
     if (machine_.rules().ignores_as_docker) ignored = guest::plain_ignore_patterns(ignored);
     root_->add_copies(std::move(copies), {on_host(files_.build_context), ignored});
+  }
+
+  void add_built_files() {
+    const std::optional<BuiltFiles> built = read_built_files(files_.built_files);
+    if (!built || image_ != nullptr || !files_.copies.empty())
+      throw ChildFailure("cannot have the files of its build: run the suite again");
+    const std::string project = guest_.files->shown(built->project);
+    root_->add_copies(
+        {{.source = on_host(written_files_in(files_.built_files)), .target = project}}, {});
+    for (const std::string& name : built->removed)
+      guest_.files->hide(guest::path_in(project, name));
   }
 
   void add_mount(const std::string& target, const MountPlan& wanted) {

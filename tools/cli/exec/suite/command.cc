@@ -9,12 +9,13 @@
 #include <tuple>
 #include <utility>
 
+#include "sim/child/temporary_root.h"
 #include "sim/core/check.h"
 #include "sim/core/join.h"
 #include "sim/core/strings.h"
 #include "sim/driver/cycle.h"
-#include "sim/driver/files/write_back.h"
 #include "sim/driver/flaky/runner_host.h"
+#include "sim/driver/flaky/suite/native_build.h"
 #include "sim/driver/flaky/suite/suite_hunt.h"
 #include "sim/report/text.h"
 #include "tools/cli/common/interrupt.h"
@@ -42,7 +43,7 @@ class SuiteFolder {
           commands_.find(file->path().native()) == std::string::npos)
         unused.push_back(file->path());
     }
-    for (const std::filesystem::path& folder : unused) std::filesystem::remove_all(folder, error);
+    for (const std::filesystem::path& folder : unused) remove_tree(folder);
     std::filesystem::remove(path_, error);  // if it is empty
   }
   SuiteFolder(const SuiteFolder&) = delete;
@@ -50,7 +51,7 @@ class SuiteFolder {
 
   const std::filesystem::path& path() const { return path_; }
   void keep_files_of(const TestRecord& record) {
-    commands_ += join_with(record.test.command, " ");
+    commands_ += join_with(record.test.command, " ") + (path_ / kFolderOfBuild).string();
     for (const TestFailure& failure : record.failures)
       commands_ += failure.call ? join_with(failure.call->command, " ") : "";
   }
@@ -111,11 +112,12 @@ int run_suite(const ExecArguments& arguments, const Context& context) {
   dup2(::open("/dev/null", O_RDONLY), STDIN_FILENO);  // no test gets any input
   check_suite_arguments(arguments);
   const Hunt hunt = seeds_and_shard_of(arguments.hunt);
-  const FailureSearchOptions search = search_options_of(arguments, hunt.options);
-  const Scenario scenario = exec_scenario(arguments, context);
+  const FailureSearchOptions search = search_options_of(arguments, hunt.options, context);
+  Scenario scenario = exec_scenario(arguments, context);
   const DriverContext driver = context.driver(arguments.quiet);
   SuiteFolder folder;
-  RunnerHost host({.scenario = scenario, .folder = folder.path(), .warn = driver.warn});
+  RunnerHost host(
+      {.scenario = scenario, .folder = folder.path(), .warn = driver.warn, .note = driver.note});
   const runners::SuiteRequest request =
       host.request_for(arguments.command, std::filesystem::current_path());
   const runners::TestRunner& runner =
@@ -124,6 +126,10 @@ int run_suite(const ExecArguments& arguments, const Context& context) {
   driver.announce("building and listing the tests");
   std::vector<SuiteTest> tests = list_tests(runner, request);
   if (tests.empty()) throw ConfigError("--suite: the command selects no test");
+  ExecArguments repeated = arguments;  // by the commands of the report
+  const bool has_built_files = !host.built_files().empty();
+  if (has_built_files)
+    set_field(scenario, repeated.settings.emplace_back(host.setting_of_built_files()));
   std::vector<TestRecord> records =
       records_of_shard(std::move(tests), hunt.shard.value_or(HuntShard()));
   const InterruptGuard guard;
@@ -135,13 +141,15 @@ int run_suite(const ExecArguments& arguments, const Context& context) {
                      .shuffles = arguments.shuffle,
                      .folder = std::filesystem::absolute(arguments.record.value_or(folder.path())),
                      .folder_of_binaries = folder.path(),
+                     .has_built_files = has_built_files,
                      .scenario = scenario},
                     driver, records);
-  std::erase_if(records, [](const TestRecord& record) { return !record.is_of_shard; });
   for (const TestRecord& record : records) {
-    if (record.finding()) folder.keep_files_of(record);
+    if ((record.is_of_shard && record.finding()) || together.needs_binaries)
+      folder.keep_files_of(record);
   }
-  const SuiteReport report(std::move(records), std::move(together), arguments, context);
+  std::erase_if(records, [](const TestRecord& record) { return !record.is_of_shard; });
+  const SuiteReport report(std::move(records), std::move(together), repeated, context);
   fmt::print("{}", arguments.json ? report.json() : report.text());
   write_report_files(arguments.hunt.reports, report.junit(), {}, context.program);
   return report.exit_code();
