@@ -67,11 +67,11 @@ struct Measures {
   std::map<std::string, uint64_t> probes = {};   // how often each was reached, in all runs
   std::map<std::string, uint64_t> checked = {};  // in how many runs each check took part
   std::map<Verdict, uint64_t> first_seeds = {};  // the first seed that ended with each verdict
-  std::string cut_off = {};      // the reason of the first run that a limit has ended, if any
-  ReadAnomalies anomalies = {};  // among the operations of clients
+  ReadAnomalies anomalies = {};                  // among the operations of clients
   // Of the messages that operations caused: those that each run's busiest server sent or was sent.
   uint64_t busiest_server_messages = 0;
   std::set<std::string> message_types = {};  // of all messages, without the names of components
+  std::string cut_off = {};  // the reason of the first run that a limit has ended, if any
 
   uint64_t runs() const;
 };

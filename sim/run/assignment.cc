@@ -107,6 +107,18 @@ Message* descend(Message& message, const PathStep& step) {
   return reflection->MutableRepeatedMessage(&message, &field, step.index);
 }
 
+// A fault that the list lacks gets a new element.
+int index_of_element(Message& message, const FieldDescriptor& list, const PathStep& step) {
+  if (list.cpp_type() != FieldDescriptor::CPPTYPE_MESSAGE) {
+    require_element(message, list, step);
+    return step.index;
+  }
+  const Message* const element = descend(message, step);
+  int index = 0;
+  while (&message.GetReflection()->GetRepeatedMessage(message, &list, index) != element) ++index;
+  return index;
+}
+
 // As the text format wants it.
 std::string quoted_text(std::string_view value) {
   std::string text = "\"";
@@ -142,7 +154,8 @@ void assign_value(Message& message, const PathStep& step, const std::string& val
     return;
   }
   const bool is_element = step.index >= 0 || !step.fault.empty();
-  is_element ? require_element(message, field, step) : reflection->ClearField(&message, &field);
+  const int index = is_element ? index_of_element(message, field, step) : -1;
+  if (!is_element) reflection->ClearField(&message, &field);
   const std::string quoted =
       field.cpp_type() == FieldDescriptor::CPPTYPE_STRING ? quoted_text(value) : value;
   FirstError error(step.name);
@@ -157,8 +170,7 @@ void assign_value(Message& message, const PathStep& step, const std::string& val
   }
   if (!is_element) return;
   // The parser has appended the value.
-  reflection->SwapElements(&message, &field, step.index,
-                           reflection->FieldSize(message, &field) - 1);
+  reflection->SwapElements(&message, &field, index, reflection->FieldSize(message, &field) - 1);
   reflection->RemoveLast(&message, &field);
 }
 

@@ -98,7 +98,7 @@ std::vector<Documented> commands_of_3b3874d2() {
       {"seedbed replay crdt.repro", 1, {"VIOLATION", "\n  OrderedOnce: "}},
       {"seedbed check command.seedtrace", 1, {"VIOLATION", "\n  UniqueIds: "}},
       {"seedbed replay command.seedtrace", 1, {"VIOLATION", same}},
-      {"seedbed replay command.repro", 1, {"VIOLATION", "\n  UniqueIds: "}},
+      {"seedbed replay command.repro", 1, {"", "not private\nVIOLATION", "\n  UniqueIds: "}},
       {"seedbed regress .",
        1,
        {"", "ok      calvin.repro", "ok      crdt.repro", "FAILED  command.repro  is back"}},

@@ -259,7 +259,7 @@ class EveryFile(GateCase):
 
 
 class Sources(GateCase):
-    def test_the_env_file_of_node_stays_out_and_a_replay_reads_it_again(self):
+    def test_the_env_file_of_node_stays_out_and_a_build_reads_it_again(self):
         self.tool("node")
         self.server.write(".env", f"DB_PASSWORD={self.secret('a password')}\n"
                                   f"DATABASE_URL=postgres://app:{self.secret('a URL')}@db/shop\n")
@@ -269,25 +269,29 @@ class Sources(GateCase):
         file = self.hunt_in_suite("node", "--env-file=.env", "--test")
         self.assertIn("DB_PASSWORD=@secret:DB_PASSWORD@", file.read_text())
         self.assertEqual(self.leaks(), [])
-        self.assertEqual(self.server.reproduction(FOUND, file)["outcome"], "same_run")
+        self.assertIn("DATABASE_URL, DB_PASSWORD",
+                      self.server.seedbed(REFUSED, "replay", file).text)
+        self.server.seedbed(FOUND, "exec", "--replay", file)
 
-    def test_a_bundle_lacks_the_variables_of_cargo_or_says_that_it_has_them(self):
+    def test_a_bundle_lacks_the_variables_of_cargo_or_is_refused(self):
         self.tool("zstd")
         password = self.secret("a password")
         self.add_cargo_project({"DB_PASSWORD": password, "MODE": "quick"})
         file = self.hunt_in_suite("cargo", "test", "--lib", "--offline")
         self.assertNotIn("quick", file.read_text().split("scenario {")[1])
+        self.server.variables |= {"DB_PASSWORD": password, "MODE": "quick"}
         packed = self.server.json(PASS, "pack", file)
         self.assertEqual(packed["held_secrets"], [])
         self.assertIn("DB_PASSWORD", packed["needed_variables"])
         self.assertEqual(self.leaks(), [])
         self.server.write(f"data/{password}", "")
-        (held,) = self.server.json(PASS, "pack", file, "--include", "data")["held_secrets"]
-        self.assertIn("names of files (DB_PASSWORD)", held)
+        self.assertIn("names of files (DB_PASSWORD)",
+                      self.server.seedbed(REFUSED, "pack", file, "--include", "data").text)
 
     def test_a_bundle_lacks_the_password_hashes_of_the_host(self):
         self.tool("zstd")
         self.server.write("shadow", f"root:{self.secret('a hash')}:1::::::\n")
+        (self.server.folder / "shadow").chmod(0o640)
         self.server.prefix = in_namespace('mount --bind shadow /etc/shadow && exec "$@"')
         self.server.seedbed(FOUND, *EXEC, "--seeds", "1", "--record", "out/a.repro", "--",
                             "sh", "-c", "cat /etc/shadow >/dev/null 2>&1; exit 3")
@@ -339,11 +343,13 @@ class Sources(GateCase):
         self.assertEqual(self.server.reproduction(FOUND, "out/a.repro")["outcome"], "same_run")
         self.server.seedbed(FOUND, "regress", "out/a.repro")
 
-    def test_exec_warns_of_a_header_with_credentials(self):
+    def test_exec_stores_no_header_with_credentials(self):
         ran = self.server.seedbed(FOUND, *EXEC, "--seeds", "1", "--record", "a.repro", "--",
                                   "false", "-H", "Authorization: Bearer Other1a",
                                   "-H", "Accept: text/plain", "-H", "X-Api-Key: Other2b")
-        self.assertEqual(re.findall(r"argument (\d) of the command", ran.text), ["2", "6"])
+        self.assertEqual(len(re.findall("from the variable ARG_", ran.text)), 2)
+        self.assertNotIn("Other", self.server.read("a.repro"))
+        self.assertIn("text/plain", self.server.read("a.repro"))
 
     def test_seedbed_gets_the_real_values_that_it_needs(self):
         script = self.secret("a path")
@@ -383,6 +389,7 @@ class Sources(GateCase):
             self.assertEqual(self.leaks(), [])
             replay = self.server.seedbed(FOUND, "replay", "out/a.repro", **{name: value})
             self.assertIn("status 42", replay.text)
+            (self.out / "a.repro").unlink()
 
     def test_a_trace_keeps_a_verdict_that_depends_on_a_secret(self):
         password = self.exported("a password")

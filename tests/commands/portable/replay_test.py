@@ -363,17 +363,17 @@ class Leftovers(Case):
         self.assertEqual(list(self.temporary.iterdir()), [])
 
     def test_an_interrupted_hunt_writes_its_reproducers(self):
-        # One seed in eight fails. The checker counts the others.
+        # One seed in eight fails.
         self.server.write("server.sh", "[ $(od -An -N1 -tu1 /dev/urandom) -ge 32 ] && sleep 99")
-        self.server.write("check.sh", """cat >/dev/null; echo >>runs; echo '{"findings": []}'""")
         self.server.write("s.textproto", """
             protocol: "servers"
             role { name: "server" command: "sh server.sh" }
-            checker { command: "sh check.sh" }
+            options { check_health: true }
             """)
-        self.server.write("runs", "")
-        self.interrupt(signal.SIGINT, lambda: len(self.server.read("runs")) > 60, *HUNT[:-1],
-                       "s.textproto", "--seeds", "1000000", "--record", "found")
+        store = ["--store", "hunt.sqlite"]
+        listing = ["list", "findings", *store]
+        self.interrupt(signal.SIGINT, lambda: "--seed" in self.server.seedbed(None, *listing).text,
+                       "hunt", "s.textproto", *store, "--seeds", "10000", "--record", "found")
         self.assertTrue(list(self.server.folder.glob("found/*.repro")))
 
 

@@ -158,7 +158,8 @@ class Origins(Case):
     def test_a_replay_reads_the_values_again_or_names_them(self):
         self.stored_values()
         self.assertEqual(self.server.reproduction(FOUND, "a.repro")["outcome"], "same_run")
-        (held,) = self.server.json(PASS, "pack", "a.repro")["held_secrets"]
+        self.assertIn("password.txt", self.server.seedbed(REFUSED, "pack", "a.repro").text)
+        (held,) = self.server.json(PASS, "pack", "a.repro", "--allow=password.txt")["held_secrets"]
         self.assertIn("password.txt", held)
         (self.server.folder / "a.bundle").unlink()
         del self.server.variables["HOOK"]
@@ -183,11 +184,14 @@ class Origins(Case):
         hunt = [*EXEC, "--seeds", "1", "--record", "a.repro", "--", "sh", "-c"]
         self.server.seedbed(FOUND, *hunt, "cat .env >&2; exit 1")
         self.assertNotIn("Planted", self.server.read("a.repro"))
+        (self.server.folder / "a.repro").unlink()
         ran = self.server.seedbed(FOUND, *hunt, "! grep -q . .npmrc", "A_PASSWORD=Other3c", "plain",
                                   "--password=Other4d", "pg://me:Other5e@db", "--token", "Other6f")
-        self.assertEqual(re.findall(r"argument (\d) of the command", ran.text), list("3568"))
-        (held,) = self.server.json(PASS, "pack", "a.repro")["held_secrets"]
-        self.assertIn(".npmrc (_authToken)", held)
+        self.assertNotIn("Other", self.server.read("a.repro"))
+        names = re.findall(r"from the variable (ARG_\w+)", ran.text)
+        self.server.variables |= dict(zip(names, ["Other3c", "Other4d", "Other5e", "Other6f"],
+                                          strict=True))
+        self.assertIn(".npmrc (_authToken)", self.server.seedbed(REFUSED, "pack", "a.repro").text)
 
 
 class PublishedFiles(SecretCase):

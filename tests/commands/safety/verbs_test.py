@@ -19,6 +19,7 @@ INPUTS = [["echo.textproto"], ["compose.yaml"], ["../out/node.repro"], ["../out/
           ["--", "./damage.sh"], ["--suite", "--", "./damage.sh"], ["--suite", "--", "npm", "test"]]
 FURTHER_INPUTS = {
     "analyze": ["access", "../out/node.trace"],
+    "check": ["../out/node.trace"],
     "choose": ["--transactions", "--sql", "--seeds", "1"],
     "completion": ["bash"],
     "diff": ["../out/node.trace", "../out/node.trace"],

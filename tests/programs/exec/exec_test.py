@@ -187,7 +187,8 @@ class Hunts(Case):
 
     def test_the_lowest_failing_seed_is_shown_and_repeats(self):
         every = self.report("--seeds", "25", "--keep-going", "--no-shrink", *DICE, code=1)
-        self.assertEqual((every["runs"], every["reproducer"]), (25, ""))
+        self.assertEqual(every["runs"], 25)
+        self.call(SEEDBED, "replay", every["reproducer"], code=1)
         found = self.report("--seeds", "25", *DICE, code=1)
         self.assertEqual(found["seed"], min(every["failing_seeds"]))
         self.assertIn("The command fails without any stall.", found["notes"])

@@ -236,7 +236,8 @@ TEST_P(Records, SeedbedUnderstandsEveryKind) {
   ASSERT_EQ(built.code, 0) << built.out;
 
   shell.write("all.textproto", "command: '" + library.command + "'" + kScenario);
-  const Ran ran = shell.run("seedbed run all.textproto --seed 1 --json");
+  const Ran ran = shell.run(
+      "seedbed run all.textproto --seed 1 --json --set options.supervision.shared_path=input.json");
   ASSERT_EQ(ran.code, 1) << ran.out;
   expect_assertions(ran.json(), library);
   expect_history_and_observations(Json::parse(shell.read("input.json")));

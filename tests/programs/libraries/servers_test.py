@@ -53,6 +53,8 @@ class Project(unittest.TestCase):
 
     def seedbed(self, verb, scenario, flags):
         self.write("s.textproto", scenario)
+        if KEEP_INPUT in scenario:
+            flags += " --set options.supervision.shared_path=input.json"
         ran = self.shell(f"'{SEEDBED}' {verb} s.textproto {flags}")
         if "need the supervisor" in ran.stderr:
             self.skipTest(ran.stderr.strip())

@@ -3,6 +3,7 @@
     SEEDBED=build/release/bin/seedbed python3 tests/programs/load/load_test.py [SUITE]
 """
 
+import contextlib
 import json
 import os
 import pathlib
@@ -22,10 +23,9 @@ NODE = """
 import json, mmap, os, signal, sys, time
 def send(dest, **body): print(json.dumps({"src": "n1", "dest": dest, "body": body}), flush=True)
 def stop_if_asked():
-    if not os.path.exists("stop"): return
-    os.remove("stop")
-    with open("stopped", "w") as pipe: print(os.getpid(), file=pipe)
-    os.kill(os.getpid(), signal.SIGSTOP)
+    try: order = os.read(os.open("orders", os.O_RDONLY | os.O_NONBLOCK), 1)
+    except BlockingIOError: return
+    if order == b"s": os.kill(os.getpid(), signal.SIGSTOP)
 def first():
 %s
 offer = {"sim": {}} if "cooperative" in sys.argv else {}
@@ -94,37 +94,44 @@ class Case(unittest.TestCase):
 
 
 class Starved(Case):
+    def setUp(self):
+        super().setUp()
+        # Each call of stop_if_asked() reads one byte. A checker that wrote would not stay native.
+        os.mkfifo(self.folder / "orders")
+        self.orders = self.enterContext((self.folder / "orders").open("r+b", buffering=0))
+
+    def stopped_program(self):
+        while True:
+            for process in pathlib.Path("/proc").glob("[0-9]*"):
+                with contextlib.suppress(OSError):
+                    if ((process / "cwd").readlink() == self.folder.resolve()
+                            and (process / "stat").read_text().split()[2] == "T"):
+                        return int(process.name)
+            time.sleep(0.01)
+
     def stop_for_longer_than(self, limit_ms, process):
         """Waits until a program has stopped itself, and lets it go on once another run has found
         that its own node has slept for `limit_ms`."""
-        pid = int((self.folder / "stopped").read_text())
+        pid = self.stopped_program()
         self.scenario("cooperative", "time.sleep(1000)", name="witness")
         witness = self.run_it("--set", f"options.step_limit_ms={limit_ms}", name="witness")
         self.expect(witness, "violation", "hung")
-        while pathlib.Path(f"/proc/{pid}/stat").read_text().split()[2] != "T":
-            time.sleep(0.01)
         os.kill(pid, signal.SIGCONT)
         return self.result_of(process)
 
     def test_a_program_that_gets_no_processor_keeps_verdict_and_hash(self):
-        os.mkfifo(self.folder / "stopped")
         for level, limit_ms in (("unmodified", 300), ("cooperative", 300), ("checker", 1200)):
             with self.subTest(level):
                 self.scenario(level, "stop_if_asked()", "options { step_limit_ms: 300 }")
                 idle = self.run_it()
                 # The first run of a process is a rehearsal, whose verdict does not count.
-                self.scenario(level, """
-                    if os.path.exists("rehearsed"): stop_if_asked()
-                    open("rehearsed", "w").close()""", "options { step_limit_ms: 300 }")
-                (self.folder / "rehearsed").unlink(missing_ok=True)
-                (self.folder / "stop").touch()
+                self.orders.write(b"-s")
                 starved = self.stop_for_longer_than(limit_ms, self.start("run"))
                 self.expect(starved, "pass")
                 self.assertEqual((self.code, starved["trace_hash"]), (0, idle["trace_hash"]))
 
     def test_a_hunt_waits_for_a_run_that_gets_no_processor(self):
-        os.mkfifo(self.folder / "stopped")
-        (self.folder / "stop").touch()
+        self.orders.write(b"s")
         self.scenario("cooperative", "stop_if_asked()")
         hunt = self.start("hunt", "--seeds", "1", "--twice", "0", "--store", "none",
                           "--run-timeout", "1s")

@@ -23,7 +23,9 @@ def turn(turn):
 
 TEST_F(UsersChecker, ReadsWhatWasRecordedAndTheFaults) {
   checker("json.dump(run, open('input.json', 'w'))\nprint('{\"findings\": []}')");
-  EXPECT_TRUE(ends(run("--set 'faults.dose[crash].odds_percent=100'"), "pass"));
+  EXPECT_TRUE(ends(run("--set 'faults.dose[crash].odds_percent=100' "
+                       "--set options.supervision.shared_path=input.json"),
+                   "pass"));
   const auto input = nlohmann::json::parse(shell.read("input.json"));
   EXPECT_EQ(input["roles"].dump(), R"({"store":["n1"],"user":["c2","c3"]})");
   EXPECT_EQ(input["completed"], true);

@@ -5,8 +5,10 @@ import os
 import pathlib
 import re
 import signal
+import socketserver
 import subprocess
 import tempfile
+import threading
 import time
 import unittest
 
@@ -23,16 +25,16 @@ while record '{"type": "turn"}' && read -r number phase seed; do
   record "{\"type\": \"ok\", \"id\": $number}"
 done
 """
-# It blames the first operation after a restart, counts the runs, and blocks in the run `stuck`.
+# It blames the first operation after a restart, and blocks in the run STUCK. Its files would be
+# private, so it reports each run through a socket, and gets the run's number.
 CHECKER = """
-import json, os, pathlib, sys, time
+import json, os, socket, sys, time
 history = json.loads(sys.stdin.readline())["history"]
-with open("runs", "a") as runs:
-    runs.write("x")
-with open("lengths", "a") as lengths:
-    print(len(history), file=lengths)
-if os.path.getsize("runs") == int(os.environ.get("STUCK", 0)):
-    pathlib.Path("stuck").touch()
+with socket.socket(socket.AF_UNIX) as test:
+    test.connect(os.getcwd() + "/runs")
+    test.sendall(b"%d" % len(history))
+    number = int(test.recv(20))
+if number == int(os.environ.get("STUCK", 0)):
     time.sleep(600)
 time.sleep(float(os.environ.get("DELAY", 0)))
 late = [op["event"] for op in history if op["value"] > 1][:1]
@@ -59,7 +61,17 @@ class Case(unittest.TestCase):
         self.temporary = self.enterContext(tempfile.TemporaryDirectory())
         for name, text in ("client.sh", CLIENT), ("check.py", CHECKER), ("s.textproto", SCENARIO):
             (self.folder / name).write_text(text)
+        self.lengths = []  # of the history of each run of the last command
+        server = self.enterContext(socketserver.UnixStreamServer(str(self.folder / "runs"),
+                                                                 self.count_run))
+        threading.Thread(target=server.serve_forever, args=[0.02]).start()
+        self.addCleanup(server.shutdown)
         self.seedbed("run s.textproto --seed 1 --record whole.repro --json", code=1)
+
+    def count_run(self, checker, *_):
+        if length := checker.recv(20):
+            self.lengths.append(int(length))
+            checker.sendall(b"%d" % len(self.lengths))
 
     def read(self, name):
         return (self.folder / name).read_text()
@@ -67,15 +79,14 @@ class Case(unittest.TestCase):
     def seedbed(self, line, code=0, **variables):
         """Returns stdout. To get the code 130, it interrupts the command in its STUCK run. With the
         code None, any exit status will do."""
-        for name in ("runs", "lengths", "stuck"):
-            (self.folder / name).unlink(missing_ok=True)
+        self.lengths.clear()
         with subprocess.Popen(
             [SEEDBED, *line.split()], cwd=self.folder, text=True,
             env={**os.environ, "TMPDIR": self.temporary, **variables},
             stdout=subprocess.PIPE, stderr=subprocess.PIPE,
         ) as process:
             if code == 130:
-                while process.poll() is None and not (self.folder / "stuck").exists():
+                while process.poll() is None and len(self.lengths) < int(variables["STUCK"]):
                     time.sleep(0.02)
                 process.send_signal(signal.SIGINT)
             output, errors = process.communicate()
@@ -143,14 +154,14 @@ class Limits(Case):
         for seconds in 2, 8, 32, 128:
             found = self.result(f"explain whole.repro --time {seconds}s --html why.html", code=None,
                                 STUCK="2")
-            if (self.folder / "stuck").exists():
+            if len(self.lengths) >= 2:
                 break
         self.assertEqual(self.code, 0)
         self.assertEqual((found["complete"], found["timed_out"], found["runs"]), (False, True, 0))
         self.assertIn("unfinished: the time ran out", found["summary"][0])
         self.assertNotIn("crashed", str(found["summary"]))
         self.assertTrue(found["excerpt"])
-        self.assertLessEqual(len(self.read("runs")), 2)
+        self.assertLessEqual(len(self.lengths), 2)
 
     def test_explain_abandons_even_its_first_run(self):
         (self.folder / "client.sh").write_text("while sleep 0.001; do :; done")
@@ -176,7 +187,7 @@ class Limits(Case):
 
     def test_explain_skips_the_turns_after_the_events_that_a_checker_cites(self):
         found = self.result("explain whole.repro --time 9m", code=130, STUCK="9")
-        whole, *variants = map(int, self.read("lengths").split())
+        whole, *variants = self.lengths
         self.assertLess(min(variants), whole)  # fewer crashes alone would make a history longer
         self.assertRegex(str(found["summary"]), "The cause is one fault of [0-9]+: client_crash")
 
@@ -189,7 +200,7 @@ class Limits(Case):
 
     def test_the_page_of_a_slow_failure_takes_two_runs(self):
         self.seedbed("run s.textproto --seed 1 --html run.html", code=1, DELAY="1.1")
-        self.assertEqual(len(self.read("runs")), 2)
+        self.assertEqual(len(self.lengths), 2)
 
 
 if __name__ == "__main__":

@@ -19,6 +19,7 @@ SHORT = "faults { end_ms: 2000 } limits { progress_ms: 4000 settle_ms: 0 }\n"
 TURNS = f"""while echo '{{"type": "turn"}}' >>$SEEDBED_RECORDS && read -r number phase seed; do
               echo '{ALWAYS}' >>$SEEDBED_RECORDS; eval "$@"
             done"""
+SHARED_INPUT = "options.supervision.shared_path=input.json"
 
 
 def values(result):
@@ -88,7 +89,7 @@ class Workloads(Case):
             workload { operations: 40 final_operations: 0 think_ms { min: 50 max: 90 } }""",
             "count: 2")
         for percent, expected in (80, range(3, 4)), (0, range(20, 40)):
-            self.drawn(1, f"workload.at_once_percent={percent}")
+            self.drawn(1, f"workload.at_once_percent={percent}", SHARED_INPUT)
             history = json.loads((self.folder / "input.json").read_text())["history"]
             self.assertEqual(len(history), 40)
             pauses = sum(history[i + 1]["ms"] - history[i]["ms"] > 5 for i in range(39))
@@ -105,7 +106,7 @@ class Workloads(Case):
         def widths_of_turns(mode, seed):
             self.scenario(f"{PYTHON} user.py {mode}", """checker { command: "sh keep.sh" }
                 workload { operations: 50 final_operations: 0 bursts: 3 }""", "count: 1")
-            self.drawn(seed)
+            self.drawn(seed, SHARED_INPUT)
             history = json.loads((self.folder / "input.json").read_text())["history"]
             return dict(op["value"] for op in history)
 

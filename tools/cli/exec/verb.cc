@@ -46,8 +46,6 @@ void add_exec_modes(CLI::App& verb, ExecArguments& arguments) {
       "Run this many of every 1000 seeds twice, to detect nondeterminism [0]");
   add("--record", arguments.record, "FILE",
       "Write the reproducer to FILE, which with --suite is a folder [under TMPDIR]");
-  add("--store", arguments.hunt.store, "FILE",
-      "List each failure in this store, for `list findings`, or in none [the store of hunt]");
   add("--shrink-time", arguments.shrink_time, "D",
       "Spend about this long on shrinking and explaining a failure [90s of processor time]");
   add_switch(verb, arguments.no_shrink, {"--no-shrink", "--shrink"},
@@ -99,6 +97,8 @@ void add_exec_options(CLI::App& verb, ExecArguments& arguments) {
                 "Print the result and the command's output as one JSON object");
   verb.add_flag("--quiet", arguments.quiet, "Print only the command's output");
   verb.add_flag("--strace", arguments.strace, "Print the system calls of the reported run");
+  add("--store", arguments.hunt.store, "FILE",
+      "List each failure in this store, for `list findings`, or in none [the store of hunt]");
   start_group(verb, "Code coverage");
   arguments.hunt.coverage.add_to(verb);
 }
