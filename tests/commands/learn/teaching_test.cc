@@ -129,7 +129,7 @@ TEST_F(Teaching, ABrokenProgramOfTheExerciseGivesNoGrade) {
   remove_solutions();
   for (const char* broken : {"check.py", "customer.py"}) {
     shell.write(std::string("teacher/scenarios/") + broken, "1 / 0");
-    shell.write("results.json", "of an earlier run");
+    shell.write("results.json", R"({"score": 100})");  // of an earlier run
     EXPECT_EQ(grade("work --csv grades.csv --gradescope results.json").code, 4);
     const nlohmann::json row = rows_of("grades.csv")[0];
     EXPECT_EQ(row["status"], "error");

@@ -69,8 +69,8 @@ TEST_F(Programs, NoneOutlivesASeedbedThatIsKilled) {
       "import fcntl\nlock = open('lock', 'w')\nfcntl.flock(lock, fcntl.LOCK_EX)\nopen('spins', "
       "'w')\nwhile True: pass");
   const Ran ran = type(
-      "run s.textproto & until [ -e spins ]; do sleep 0.1; done; kill -9 $!; flock -w 600 "
-      "lock true");
+      "run s.textproto --level unmodified & until [ -e spins ]; do sleep 0.1; done; "
+      "kill -9 $!; flock -w 600 lock true");
   EXPECT_EQ(ran.code, 0);
 }
 
