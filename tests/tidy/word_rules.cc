@@ -210,7 +210,7 @@ Findings check_native_starts(const SourceFile& file) {
   if (!is_product_code(file.path) || file.path.starts_with("sim/child/native/start.")) return {};
   static const Regex kStart(
       R"(\b(exec[lv]p?e?|fexecve|SYS_execve(at)?|posix_spawnp?|popen|std::system|)"
-      R"(start_natively|run_natively|run_tool)[(,]|[(=!;{]\s*system\([^)]|)"
+      R"(start_natively|run_natively|run_tool)[(,]|(^|[(=!;{}]|return)\s*system\([^)]|)"
       R"(make_unique<(Spawned|Child)>|optional<(Spawned|Child)>|\b(Spawned|Child) \w+[({])");
   if (file.path.starts_with("protocols/cockroach/")) return {};  // its Child is a range
   const std::string code = code_only(file.text);
