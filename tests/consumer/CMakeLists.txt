@@ -56,7 +56,7 @@ consumer_test(BuildsOnlyTheProtocolThatACommandUses LABELS slow
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/choice $<TARGET_FILE:seedbed> ${place}/choice)
 consumer_test(RunsThePackagesWithoutTheSources LABELS slow full
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/packages ${PROJECT_BINARY_DIR} ${place}/packages)
-consumer_test(InstallsFromAWheelAndAGitUrl LABELS slow
+consumer_test(InstallsFromAWheelAndAGitUrl LABELS slow full
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/wheel ${PROJECT_BINARY_DIR})
 if(SEEDBED_SLOW_TESTS)
   add_custom_target(consumer_programs ALL DEPENDS seedbed_for_programs seedbed_with_raft

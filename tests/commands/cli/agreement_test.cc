@@ -158,7 +158,7 @@ TEST_F(Agreement, RunReplayCheckAndRegressSayTheSameOfEachCheck) {
   std::set<std::string> verdicts;
   for (uint64_t seed = 1; seed <= 40; ++seed) {
     SCOPED_TRACE(seed);
-    shell_.run("rm -rf kept");  // the reproducer of another failure would stay
+    shell_.run("rm -f kept/*");  // the reproducer of another failure would stay
     const Ran reference = run(seed, "--json --trace a.trace --record kept/a.repro");
     const std::string verdict = reference.json()["verdict"];
     if (!verdicts.insert(verdict).second && !is_full_suite()) continue;

@@ -5,7 +5,8 @@ seedbed_python_suites(Http http_test.py
   FULL Bugs Features)
 seedbed_python_suites(Http dialects_test.py
   QUICK Links
-  SLOW Dialects Counts)
+  SLOW Counts
+  FULL Dialects)
 seedbed_python_suites(Provoking faults_test.py
   SLOW DefaultFaults Situations Traffic
   FULL DefaultFaults.test_some_partitions AimedCuts)
