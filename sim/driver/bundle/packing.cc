@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <fstream>
+#include <functional>
 #include <sstream>
 
 #include "sim/child/host/project.h"
@@ -114,9 +115,8 @@ std::string advice_on_variables(const PackedVariables& variables, const Scenario
   std::vector<std::string> names;
   for (const std::set<std::string>* set : {&variables.made_up, &variables.left_out})
     names.insert(names.end(), set->begin(), set->end());
-  const auto others = std::ranges::stable_partition(
-      names, [&](const auto& name) { return has_word(own_text, name); });
-  if (others.size() < names.size()) names.erase(others.begin(), others.end());
+  const auto is_mentioned = [&](const std::string& name) { return has_word(own_text, name); };
+  if (std::ranges::any_of(names, is_mentioned)) std::erase_if(names, std::not_fn(is_mentioned));
   if (names.empty()) return "";
   return ". If it needs the real value of a variable, name that with --allow: " +
          join_first(names, 10);
