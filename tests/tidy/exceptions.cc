@@ -22,7 +22,7 @@ std::vector<Exception> doors_to_the_host() {
       {"sim/real/server_processes.cc", "native-start", "`run --real` is for the real machine"},
       {"sim/guest/trace/launch.cc", "native-start", "starts a program under the supervisor"},
       {"sim/guest/calls/execve.cc", "native-start", "goes on under the supervisor"},
-      {"sim/core/guard/", "native-start", "is what stands behind these words in a run"},
+      {"sim/core/guard/", "native-start", "defines the wrappers that intercept these calls"},
       {"tools/cli/common/partial_program.cc", "native-start", "starts Seedbed itself"},
       {"tools/cli/learn/variant.cc", "native-start", "starts Seedbed itself"},
       {"tools/cli/play/command.cc", "native-start", "starts the browser"},

@@ -27,7 +27,8 @@ class WriteGuard {
 
   // For poll(). It is readable while a call waits for holds_change(), and hangs up at the end.
   int descriptor() const { return listener_.get(); }
-  // Lets a harmless call go on. True if the call would change a file; it then waits for ever.
+  // Handles one intercepted system call. A harmless call resumes. One that would change a file
+  // stays blocked, and the result is true.
   bool holds_change() const;
 
  private:

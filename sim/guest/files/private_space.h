@@ -16,7 +16,8 @@ class PrivateSpace {
   // The file counts until it has neither a name nor a descriptor. Both functions throw ChildFailure
   // past the limit.
   void add_file(const std::shared_ptr<Inode>& file);
-  // Call it before so many bytes are written to some file. They may replace others.
+  // Call it before a write of `bytes` to any file. A write may overwrite existing data, so the
+  // sum is an upper bound, and the files' real sizes decide whether the limit is exceeded.
   void take(uint64_t bytes);
 
  private:
