@@ -5,7 +5,7 @@
 #include "protocols/maelstrom/host/dialect.h"
 #include "protocols/maelstrom/workloads/built_in.h"
 #include "protocols/maelstrom/workloads/kind.h"
-#include "sim/guest/run_state.h"
+#include "sim/os/supervisor/run_state.h"
 #include "sim/programs/channels/workload_shape.h"
 #include "sim/programs/node/node_options.h"
 #include "sim/programs/node/placeholders.h"

@@ -16,7 +16,7 @@
 #include "protocols/servers/spec_faults.h"
 #include "protocols/servers/spec_services.h"
 #include "sim/fault/catalogue.h"
-#include "sim/guest/data/file_system_type.h"
+#include "sim/os/supervisor/data/file_system_type.h"
 #include "sim/programs/checks/checks.h"
 #include "sim/programs/node/role_rules.h"
 #include "sim/programs/node/supervision.h"

@@ -48,7 +48,7 @@ class [[nodiscard]] Guard {
   Scheduler* before_;
 };
 
-// The one door by which a run reaches code that is not linked into it (sim/child): while one
+// The one door by which a run reaches code that is not linked into it (sim/os/process): while one
 // exists, the guard is down. Whatever comes back through it must enter the trace, so that a second
 // run shows whether it was the same. Nothing may block a fiber while it is open.
 class [[nodiscard]] ChildDoor {

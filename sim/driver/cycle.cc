@@ -5,12 +5,12 @@
 #include <algorithm>
 #include <utility>
 
-#include "sim/child/host/run_status.h"
 #include "sim/core/check.h"
 #include "sim/driver/examples/trials.h"
 #include "sim/explore/reproducer/replay/byte_comparison.h"
 #include "sim/explore/reproducer/replay/limit_endings.h"
 #include "sim/explore/twice.h"
+#include "sim/os/process/host/run_status.h"
 #include "sim/run/gaps/futile_faults.h"
 #include "sim/run/plan/subject.h"
 #include "sim/run/roles/exec_scenario.h"

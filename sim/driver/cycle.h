@@ -15,7 +15,6 @@
 #include <system_error>
 #include <vector>
 
-#include "sim/child/host/program_inputs.h"
 #include "sim/driver/driver_context.h"
 #include "sim/driver/example_results.h"
 #include "sim/driver/files/reproducer_files.h"
@@ -25,6 +24,7 @@
 #include "sim/explore/controls/hunt_controls.h"
 #include "sim/explore/reproducer/regress.h"
 #include "sim/explore/reproducer/shrink.h"
+#include "sim/os/process/host/program_inputs.h"
 
 namespace seedbed {
 

@@ -4,9 +4,9 @@
 
 #include <utility>
 
-#include "sim/child/secrets/gate.h"
-#include "sim/child/secrets/secrets.h"
 #include "sim/core/check.h"
+#include "sim/os/secrets/gate.h"
+#include "sim/os/secrets/secrets.h"
 #include "sim/run/recheck.h"
 #include "sim/run/script.pb.h"
 #include "sim/trace/frame.h"

@@ -15,7 +15,7 @@
 #include <utility>
 #include <vector>
 
-#include "sim/guest/data/disk_callers.h"
+#include "sim/os/supervisor/data/disk_callers.h"
 #include "sim/run/branch/brancher.h"
 #include "sim/run/run.h"
 

@@ -1,12 +1,12 @@
-// Reads a scenario that has passed the gate (sim/child/secrets/gate.h).
+// Reads a scenario that has passed the gate (sim/os/secrets/gate.h).
 #pragma once
 
 #include <span>
 #include <string>
 
-#include "sim/child/secrets/gate.h"
-#include "sim/child/secrets/secrets.h"
 #include "sim/core/check.h"
+#include "sim/os/secrets/gate.h"
+#include "sim/os/secrets/secrets.h"
 #include "sim/run/scenario.h"
 #include "sim/run/text/unvalidated_scenario.h"
 

@@ -2,14 +2,14 @@
 
 #include <fmt/format.h>
 
-#include "sim/child/host/program_inputs.h"
 #include "sim/core/hash.h"
 #include "sim/core/random.h"
 #include "sim/explore/record.h"
 #include "sim/explore/reproducer/recording.h"
 #include "sim/explore/reproducer/replay/byte_comparison.h"
 #include "sim/explore/reproducer/replay/limit_endings.h"
-#include "sim/guest/run_state.h"
+#include "sim/os/process/host/program_inputs.h"
+#include "sim/os/supervisor/run_state.h"
 #include "sim/run/native/left_state.h"
 #include "sim/trace/diff.h"
 

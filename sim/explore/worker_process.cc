@@ -14,10 +14,10 @@
 #include <system_error>
 #include <utility>
 
-#include "sim/child/process_tree.h"
-#include "sim/child/temporary_root.h"
 #include "sim/core/crash/last_words.h"
 #include "sim/explore/child.h"
+#include "sim/os/process/process_tree.h"
+#include "sim/os/process/temporary_root.h"
 
 namespace seedbed {
 namespace {

@@ -14,7 +14,7 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/child/message_socket.h"
+#include "sim/os/process/message_socket.h"
 
 namespace seedbed {
 

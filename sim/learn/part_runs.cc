@@ -8,7 +8,7 @@
 
 #include "sim/explore/reproducer/replay/limit_endings.h"
 #include "sim/explore/twice.h"
-#include "sim/guest/run_state.h"
+#include "sim/os/supervisor/run_state.h"
 #include "sim/report/answers.h"
 #include "sim/report/run_input.h"
 #include "sim/run/roles/program_roles.h"

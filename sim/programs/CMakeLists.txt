@@ -1,4 +1,7 @@
 add_subdirectory(plan)
+add_subdirectory(requests)
+add_subdirectory(runners)
+add_subdirectory(compose)
 seedbed_library(programs
   DEPENDS seedbed::core seedbed::child seedbed::guest seedbed::image seedbed::world seedbed::fault
           seedbed::history seedbed::formats seedbed::check seedbed::workload seedbed::run

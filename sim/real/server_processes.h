@@ -11,8 +11,8 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/child/spawned.h"
 #include "sim/core/ids.h"
+#include "sim/os/process/spawned.h"
 
 namespace seedbed::real {
 

@@ -27,7 +27,7 @@ CODE = {"raft", "guest", "consumer", "outside_suites"}
 PAGES = {"docs", "tidy"}
 EMPTY = {"compose", "fuzz", "history", "images", "traffic", "released", "setup"}
 SYSTEMS = ("raft", "saga", "calvin", "dynamo", "cache", "outbox")
-SOURCES = ("sim/guest/kernel.cc", "docs/STYLE.md", "docs/reference/faults.md",
+SOURCES = ("sim/os/supervisor/kernel.cc", "docs/STYLE.md", "docs/reference/faults.md",
            "tests/raft/cluster.cc")
 # A test takes its exit status from the file of its name in $ANSWERS.
 TEST = 'echo "$1" >>"$ANSWERS/ran"; echo "said by $1"; sh "$ANSWERS/$1" 2>/dev/null; s=$?\n' \
@@ -44,7 +44,7 @@ build() { configure "$1" && ninja -C "$root/build/$1" >/dev/null && "$root/test"
 NINJA = """
 rule compile
   command = sh ../../tools/dev/cmake/keep_warnings c++ -o $out -c $in
-build kernel.o: compile ../../sim/guest/kernel.cc
+build kernel.o: compile ../../sim/os/supervisor/kernel.cc
 build all seedbed timed_test planted_mistake determinism_runner servers_test {}: phony kernel.o
 """
 # It reports one case into the last destination among its options.
@@ -78,7 +78,7 @@ class Case(unittest.TestCase):
             shutil.copy(ROOT / file, self.clone / file)
         self.append("tools/dev/setup.sh", SETUP)
         self.append("tests/budget/budgets.txt", "others 70\n")
-        self.append("sim/guest/kernel.cc", "int SYS_call;\n")
+        self.append("sim/os/supervisor/kernel.cc", "int SYS_call;\n")
         for system in SYSTEMS:
             self.append("protocols/list.txt", f"{system}\n")
             self.append(f"scenarios/{system}/calm.textproto", f'protocol: "{system}"\n')
@@ -117,7 +117,7 @@ class Case(unittest.TestCase):
         self.append("fake_build/build.ninja",
                     NINJA.format(" ".join(f"tests/{folder}/all" for folder in folders | EMPTY)))
         self.append("fake_build/compile_commands.json", json.dumps(
-            [{"file": f"{self.clone}/sim/guest/kernel.cc", "command": "c++ -o kernel.o"}]))
+            [{"file": f"{self.clone}/sim/os/supervisor/kernel.cc", "command": "c++ -o kernel.o"}]))
         for folder in folders:
             name = "servers:Snapshots.Run" if folder == "servers" else folder
             group = "programs/" if folder == "guest" else ""
@@ -403,7 +403,7 @@ class Record(Case):
 class Ci(Case):
     def test_a_tool_that_fails_or_cannot_run_fails_it(self):
         names = {"lint": "the linters", "site": "the site", "clang-format": "clang-format",
-                 "aarch64": "the syntax of sim/guest/kernel.cc"}
+                 "aarch64": "the syntax of sim/os/supervisor/kernel.cc"}
         for status in 4, 1:
             for tool in names:
                 self.answer(tool, f"exit {status}")
@@ -418,7 +418,7 @@ class Ci(Case):
         self.assertEqual(self.ran, ["build"])
 
     def test_a_warning_fails_it_although_an_earlier_build_compiled_the_file(self):
-        self.append("sim/guest/kernel.cc", "#warning planted\n")
+        self.append("sim/os/supervisor/kernel.cc", "#warning planted\n")
         self.run_suite("tests")
         compiled = (self.clone / "build/release/kernel.o").stat().st_mtime_ns
         self.run_suite("--ci", "tests", status=1)
@@ -447,7 +447,7 @@ class Ci(Case):
     def test_the_full_suite_sanitizes_snapshots(self):
         self.run_suite("--full", "snapshots")
         self.answer("servers", "exit 1")
-        self.append("sim/guest/snapshot/snapshot.cc", "\n")
+        self.append("sim/os/supervisor/snapshot/snapshot.cc", "\n")
         self.commit()
         self.run_suite("--full", "snapshots", status=1)
 

@@ -16,36 +16,39 @@ struct AllowedGlobal {
 };
 
 constexpr AllowedGlobal kAllowedGlobals[] = {
-    {"sim/child/child.cc", "children", "a cache of started programs, for one view of the host"},
-    {"sim/child/child.cc", "host_key", "names that view"},
-    {"sim/child/host/host_view.cc", "view",
+    {"sim/os/process/child.cc", "children",
+     "a cache of started programs, for one view of the host"},
+    {"sim/os/process/child.cc", "host_key", "names that view"},
+    {"sim/os/process/host/host_view.cc", "view",
      "the machine; only the start of Seedbed sets its ready scenarios"},
-    {"sim/child/host/program_inputs.h", "current_",
+    {"sim/os/process/host/program_inputs.h", "current_",
      "the inputs of the run in progress; only a scope sets it"},
-    {"sim/child/node_programs.cc", "all",
+    {"sim/os/process/node_programs.cc", "all",
      "the nodes that are alive, for a debugger; empty between runs"},
-    {"sim/child/secrets/secrets.cc", "secrets", "all output of the process must be masked"},
-    {"sim/child/temporary_root.cc", "root_of_command", "a signal handler removes it"},
-    {"sim/child/temporary_root.cc", "owner_of_root", "that handler must not remove it in a fork"},
-    {"sim/child/temporary_root.cc", "folder", "the temporary folder of a worker process"},
+    {"sim/os/secrets/secrets.cc", "secrets", "all output of the process must be masked"},
+    {"sim/os/process/temporary_root.cc", "root_of_command", "a signal handler removes it"},
+    {"sim/os/process/temporary_root.cc", "owner_of_root",
+     "that handler must not remove it in a fork"},
+    {"sim/os/process/temporary_root.cc", "folder", "the temporary folder of a worker process"},
     {"sim/driver/files/output_file.cc", "unfinished_file", "a signal handler removes it"},
     {"sim/driver/files/output_file.cc", "files", "a command may replace what it has written"},
     {"sim/driver/load/files_read.cc", "inputs", "no output of a command may replace its input"},
-    {"sim/guest/cache.cc", "known", "a cache of started programs, for one view of the host"},
-    {"sim/guest/code/binary.cc", "cache", "a cache of parsed files"},
-    {"sim/guest/code/large_stack.cc", "pool", "memory that is reused"},
-    {"sim/guest/data/saved_files.h", "active_",
+    {"sim/os/supervisor/cache.cc", "known",
+     "a cache of started programs, for one view of the host"},
+    {"sim/os/supervisor/code/binary.cc", "cache", "a cache of parsed files"},
+    {"sim/os/supervisor/code/large_stack.cc", "pool", "memory that is reused"},
+    {"sim/os/supervisor/data/saved_files.h", "active_",
      "a process holds at most one snapshot, for all its life"},
-    {"sim/guest/guest.cc", "shortage_of_probe",
+    {"sim/os/supervisor/guest.cc", "shortage_of_probe",
      "the cached answer of the machine to the first trace"},
-    {"sim/guest/kernel.cc", "kernels",
+    {"sim/os/supervisor/kernel.cc", "kernels",
      "the nodes that are alive, all of which a snapshot must copy"},
-    {"sim/guest/spin/spin_sites.cc", "shapes", "decides only how soon a loop is examined"},
-    {"sim/guest/trace/affinity.cc", "state", "the processors of this process"},
-    {"sim/guest/trace/arch.cc", "answers", "a cache of the host's answers to cpuid"},
-    {"sim/guest/trace/matched_traps.cc", "trap_state", "signal state"},
-    {"sim/guest/trace/ticker.cc", "timer", "signal state"},
-    {"sim/guest/trace/ticker.cc", "owner", "a fork inherits no timer"},
+    {"sim/os/supervisor/spin/spin_sites.cc", "shapes", "decides only how soon a loop is examined"},
+    {"sim/os/supervisor/trace/affinity.cc", "state", "the processors of this process"},
+    {"sim/os/supervisor/trace/arch.cc", "answers", "a cache of the host's answers to cpuid"},
+    {"sim/os/supervisor/trace/matched_traps.cc", "trap_state", "signal state"},
+    {"sim/os/supervisor/trace/ticker.cc", "timer", "signal state"},
+    {"sim/os/supervisor/trace/ticker.cc", "owner", "a fork inherits no timer"},
     {"sim/programs/disk/image.cc", "images", "a cache, whose key has the view of the host"},
 };
 
@@ -66,7 +69,7 @@ std::string global_in(std::string_view line, bool is_header) {
 }  // namespace
 
 Findings mutable_globals(const SourceFile& file) {
-  static const Regex kCovered("sim/(child|guest|programs|driver)/.*");
+  static const Regex kCovered("sim/(os|programs|driver)/.*");
   if (!is_cpp(file.path) || !kCovered.matches(file.path)) return {};
   const std::string code = without_directives(code_only(file.text));
   Findings findings;

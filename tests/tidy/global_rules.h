@@ -9,7 +9,7 @@
 
 namespace seedbed::tidy {
 
-// The mutable globals and statics that a file of sim/child, sim/guest, sim/programs or sim/driver
+// The mutable globals and statics that a file of sim/os/process, sim/os/supervisor, sim/programs or sim/driver
 // defines. The message of each finding is the variable's name.
 Findings mutable_globals(const SourceFile& file);
 

@@ -48,10 +48,11 @@ std::string_view protocol_folder(std::string_view path) {
   return slash == std::string_view::npos ? std::string_view() : path.substr(0, slash + 1);
 }
 
-// "sim/check/linear/" of "sim/check/linear/queue.cc"; empty for files that are not so deep.
-std::string_view part_folder(std::string_view path) {
+// At depth 3, "sim/check/linear/" of "sim/check/linear/queue.cc"; empty for files that are not so
+// deep.
+std::string_view part_folder(std::string_view path, int depth) {
   size_t end = 0;
-  for (int depth = 0; depth < 3; ++depth) {
+  for (int folder = 0; folder < depth; ++folder) {
     end = path.find('/', end) + 1;
     if (end == 0) return {};
   }
@@ -131,6 +132,31 @@ bool is_system_code(std::string_view path) {
   const ProtocolPart* part = protocol_part(path);
   return part != nullptr && !part->sees_all_nodes && !path.ends_with(".pb.h") &&
          !begins_with_any(path, oracles().files);
+}
+
+// The circles among the folders of one depth that have the same parent.
+Findings circles_at(int depth, const std::vector<SourceFile>& tree) {
+  std::vector<Finding> arrows;  // an include of another part: its place, and the folder included
+  std::map<std::string, std::set<std::string>> includes_of;
+  for (const SourceFile& file : tree) {
+    const std::string from(part_folder(file.path, depth));
+    if (from.empty() || !is_cpp(file.path)) continue;
+    for (const Include& include : includes(code_only(file.text))) {
+      const std::string to(part_folder(include.name, depth));
+      if (to.empty() || to == from || parent_folder(to) != parent_folder(from)) continue;
+      if (includes_of[from].insert(to).second) {
+        arrows.push_back({file.path, include.line, "circle", to});
+      }
+    }
+  }
+  Findings findings;
+  for (Finding& arrow : arrows) {
+    const std::string from(part_folder(arrow.path, depth));
+    if (!reaches(includes_of, arrow.message, from)) continue;
+    arrow.message += " includes " + from + " in its turn, perhaps through others";
+    findings.push_back(std::move(arrow));
+  }
+  return findings;
 }
 
 }  // namespace
@@ -233,25 +259,9 @@ Findings check_oracles(const SourceFile& file) {
 }
 
 Findings check_circles(const std::vector<SourceFile>& tree) {
-  std::vector<Finding> arrows;  // an include of another part: its place, and the folder included
-  std::map<std::string, std::set<std::string>> includes_of;
-  for (const SourceFile& file : tree) {
-    const std::string from(part_folder(file.path));
-    if (from.empty() || !is_cpp(file.path)) continue;
-    for (const Include& include : includes(code_only(file.text))) {
-      const std::string to(part_folder(include.name));
-      if (to.empty() || to == from || parent_folder(to) != parent_folder(from)) continue;
-      if (includes_of[from].insert(to).second) {
-        arrows.push_back({file.path, include.line, "circle", to});
-      }
-    }
-  }
-  Findings findings;
-  for (Finding& arrow : arrows) {
-    const std::string from(part_folder(arrow.path));
-    if (!reaches(includes_of, arrow.message, from)) continue;
-    arrow.message += " includes " + from + " in its turn, perhaps through others";
-    findings.push_back(std::move(arrow));
+  Findings findings = circles_at(3, tree);
+  for (Finding& found : circles_at(4, tree)) {
+    if (found.path.starts_with("sim/")) findings.push_back(std::move(found));
   }
   return findings;
 }

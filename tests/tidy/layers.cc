@@ -14,27 +14,31 @@ std::vector<Layer> layers_of_sim() {
        {"boost/context/", "fmt/", "sanitizer/", "sys/", "cxxabi.h", "dlfcn.h", "elf.h", "pthread.h",
         "signal.h", "unistd.h", "unwind.h"}},
       // Starts programs outside of a simulation, and confines their writes.
-      {"sim/child/native/",
-       {"sim/core/", "sim/child/"},
+      {"sim/os/process/native/",
+       {"sim/core/", "sim/os/process/"},
        {"fmt/", "linux/", "sys/", "fcntl.h", "mntent.h", "poll.h", "pwd.h", "sched.h", "spawn.h",
         "unistd.h"}},
       // The one door to processes of the operating system.
-      {"sim/child/",
+      {"sim/os/process/",
        {"sim/core/"},
        {"fmt/", "sys/", "dirent.h", "dlfcn.h", "fcntl.h", "poll.h", "spawn.h", "unistd.h"}},
+      // Keeps private values out of what Seedbed writes.
+      {"sim/os/secrets/",
+       {"sim/core/", "sim/os/process/variables.h"},
+       {"fmt/", "sys/", "fcntl.h", "unistd.h"}},
       // Reads programs with Zydis and elfutils.
-      {"sim/guest/code/",
-       {"sim/core/", "sim/child/runtimes.h", "sim/guest/trace/"},
+      {"sim/os/supervisor/code/",
+       {"sim/core/", "sim/os/process/runtimes.h", "sim/os/supervisor/trace/"},
        {"Zydis/", "boost/context/", "elfutils/", "fmt/", "sys/", "cxxabi.h", "dwarf.h", "fcntl.h",
         "fnmatch.h", "gelf.h", "libelf.h", "unistd.h"}},
       // The supervisor of unmodified programs: it knows Linux, and neither JSON nor the world.
-      {"sim/guest/",
-       {"sim/core/", "sim/child/"},
+      {"sim/os/supervisor/",
+       {"sim/core/", "sim/os/process/", "sim/os/secrets/"},
        {"fmt/", "linux/", "net/", "netinet/", "sys/", "cpuid.h", "cxxabi.h", "dirent.h", "elf.h",
         "fcntl.h", "fnmatch.h", "poll.h", "sched.h", "unistd.h", "utime.h"}},
       // Reads container images. The one door to libarchive.
-      {"sim/image/",
-       {"sim/core/", "sim/child/", "sim/guest/"},
+      {"sim/os/image/",
+       {"sim/core/", "sim/os/process/", "sim/os/secrets/", "sim/os/supervisor/"},
        {"fmt/", "google/protobuf/", "nlohmann/", "sys/", "archive.h", "archive_entry.h", "fcntl.h",
         "sodium.h", "unistd.h"}},
       {"sim/world/", {"sim/core/"}, {"fmt/", "google/protobuf/"}},
@@ -55,21 +59,21 @@ std::vector<Layer> layers_of_sim() {
       // Protocols arrive as a ProtocolSpec, never as a header.
       {"sim/run/",
        {"sim/core/", "sim/world/", "sim/trace/", "sim/fault/", "sim/history/", "sim/check/",
-        "sim/workload/", "sim/child/host/program_inputs.h"},
+        "sim/workload/", "sim/os/process/host/program_inputs.h"},
        {"fmt/", "google/protobuf/"}},
       // What a scenario says about its programs. The loader and the command line read it too.
       {"sim/programs/plan/",
-       {"sim/core/", "sim/run/", "sim/child/program_rules.h", "sim/child/quoted_word.h",
-        "sim/image/image_name.h", "sim/programs/supervision.pb.h"},
+       {"sim/core/", "sim/run/", "sim/os/process/program_rules.h", "sim/os/process/quoted_word.h",
+        "sim/os/image/image_name.h", "sim/programs/supervision.pb.h"},
        {"fmt/", "sys/resource.h"}},
       // Runs the programs of users, for any protocol.
       {"sim/programs/",
-       {"sim/core/", "sim/child/", "sim/guest/", "sim/image/", "sim/world/", "sim/fault/",
-        "sim/history/", "sim/check/", "sim/workload/", "sim/run/"},
+       {"sim/core/", "sim/os/process/", "sim/os/secrets/", "sim/os/supervisor/", "sim/os/image/",
+        "sim/world/", "sim/fault/", "sim/history/", "sim/check/", "sim/workload/", "sim/run/"},
        {"fmt/", "google/protobuf/", "nlohmann/", "re2/", "sys/", "sodium.h", "zlib.h"}},
       // Env on a real machine: sockets, files, clocks and server processes.
       {"sim/real/",
-       {"sim/core/", "sim/child/", "sim/world/", "sim/fault/", "sim/history/", "sim/check/",
+       {"sim/core/", "sim/os/process/", "sim/world/", "sim/fault/", "sim/history/", "sim/check/",
         "sim/workload/", "sim/run/"},
        {"boost/asio/", "fmt/", "google/protobuf/", "netinet/", "sys/", "fcntl.h", "unistd.h"}},
   };
@@ -79,26 +83,26 @@ std::vector<Layer> layers_of_sim() {
 std::vector<Layer> layers_of_projects() {
   return {
       // Reads example requests from files, and from the traffic of a project's tests.
-      {"sim/examples/files/",
-       {"sim/core/", "sim/child/", "sim/history/formats/encoding.h", "sim/history/formats/utf8.h",
-        "sim/check/payload.h", "sim/world/connection.pb.h", "sim/run/", "sim/programs/plan/",
-        "sim/examples/"},
+      {"sim/programs/requests/files/",
+       {"sim/core/", "sim/os/process/", "sim/os/secrets/", "sim/history/formats/encoding.h",
+        "sim/history/formats/utf8.h", "sim/check/payload.h", "sim/world/connection.pb.h",
+        "sim/run/", "sim/programs/plan/", "sim/programs/requests/"},
        {"fmt/", "nlohmann/"}},
       // Example requests: the comparison of outcomes, and the search.
-      {"sim/examples/",
-       {"sim/core/", "sim/child/", "sim/history/formats/encoding.h", "sim/run/",
-        "sim/programs/plan/"},
+      {"sim/programs/requests/",
+       {"sim/core/", "sim/os/process/", "sim/os/secrets/", "sim/history/formats/encoding.h",
+        "sim/run/", "sim/programs/plan/"},
        {"fmt/", "google/protobuf/", "nlohmann/", "fnmatch.h", "zlib.h"}},
       // Knows the test runners. It runs nothing itself: the driver lends it a SuiteHost.
-      {"sim/runners/",
-       {"sim/core/", "sim/child/variables.h", "sim/child/native/build_folder.h", "sim/guest/code/",
-        "sim/guest/files/record_file.h", "sim/guest/stalls/test_gate.h",
-        "sim/run/text/text_blocks.h"},
+      {"sim/programs/runners/",
+       {"sim/core/", "sim/os/process/variables.h", "sim/os/process/native/build_folder.h",
+        "sim/os/supervisor/code/", "sim/os/supervisor/files/record_file.h",
+        "sim/os/supervisor/stalls/test_gate.h", "sim/run/text/text_blocks.h"},
        {"fmt/", "nlohmann/", "re2/", "unistd.h"}},
       // Turns Compose files into scenarios. The one door to libyaml.
-      {"sim/compose/",
-       {"sim/core/", "sim/child/", "sim/history/formats/encoding.h", "sim/run/",
-        "sim/programs/plan/", "sim/examples/files/service_ports.h"},
+      {"sim/programs/compose/",
+       {"sim/core/", "sim/os/process/", "sim/os/secrets/", "sim/history/formats/encoding.h",
+        "sim/run/", "sim/programs/plan/", "sim/programs/requests/files/service_ports.h"},
        {"fmt/", "google/protobuf/", "fnmatch.h", "glob.h", "grp.h", "yaml.h"}},
   };
 }
@@ -115,22 +119,22 @@ std::vector<Layer> layers_over_runs() {
         "sim/check/",
         "sim/workload/",
         "sim/run/",
-        "sim/guest/run_state.h",
-        "sim/child/process_tree.h",
-        "sim/child/usage_clock.h",
-        "sim/child/command.h",
-        "sim/guest/data/disk_callers.h",
-        "sim/child/temporary_root.h",
-        "sim/child/message_socket.h",
-        "sim/child/real_deadline.h",
-        "sim/child/host_limits.h",
-        "sim/child/host/",
-        "sim/child/quoted_word.h",
-        "sim/child/secrets/",
-        "sim/child/test_template.h",
-        "sim/child/variables.h",
-        "sim/guest/stalls/stall_experiment.h",
-        "sim/guest/run_inputs.h"},
+        "sim/os/supervisor/run_state.h",
+        "sim/os/process/process_tree.h",
+        "sim/os/process/usage_clock.h",
+        "sim/os/process/command.h",
+        "sim/os/supervisor/data/disk_callers.h",
+        "sim/os/process/temporary_root.h",
+        "sim/os/process/message_socket.h",
+        "sim/os/process/real_deadline.h",
+        "sim/os/process/host_limits.h",
+        "sim/os/process/host/",
+        "sim/os/process/quoted_word.h",
+        "sim/os/secrets/",
+        "sim/os/process/test_template.h",
+        "sim/os/process/variables.h",
+        "sim/os/supervisor/stalls/stall_experiment.h",
+        "sim/os/supervisor/run_inputs.h"},
        {"fmt/", "google/protobuf/", "sqlite3.h", "sys/", "unistd.h", "signal.h"}},
       {"sim/report/",
        {"sim/core/", "sim/trace/", "sim/fault/", "sim/history/", "sim/check/", "sim/world/",
@@ -143,13 +147,14 @@ std::vector<Layer> layers_over_runs() {
        {"fmt/", "google/protobuf/"}},
       // The marking of exercises, which also runs in a browser.
       {"sim/learn/",
-       {"sim/core/", "sim/run/", "sim/explore/", "sim/report/", "sim/guest/run_state.h"},
+       {"sim/core/", "sim/run/", "sim/explore/", "sim/report/", "sim/os/supervisor/run_state.h"},
        {"fmt/"}},
       // The logic of the verbs that load, replay and test. It prints nothing.
       {"sim/driver/",
-       {"sim/core/", "sim/child/", "sim/guest/", "sim/image/", "sim/history/formats/", "sim/run/",
-        "sim/programs/plan/", "sim/programs/supervision.pb.h", "sim/compose/", "sim/examples/",
-        "sim/runners/", "sim/explore/", "sim/report/", "sim/trace/frame.h"},
+       {"sim/core/", "sim/os/process/", "sim/os/secrets/", "sim/os/supervisor/", "sim/os/image/",
+        "sim/history/formats/", "sim/run/", "sim/programs/plan/", "sim/programs/supervision.pb.h",
+        "sim/programs/compose/", "sim/programs/requests/", "sim/programs/runners/", "sim/explore/",
+        "sim/report/", "sim/trace/frame.h"},
        {"boost/uuid/", "fmt/", "nlohmann/", "sys/", "fcntl.h", "unistd.h"}},
   };
 }
@@ -160,13 +165,13 @@ std::vector<Layer> layers_above_sim() {
       {"protocols/registry.", {"sim/", "protocols/"}, {"fmt/"}},
       // Its nodes are the user's. All of it is test bed: hosts, workloads and their checks.
       {"protocols/maelstrom/",
-       {"sim/child/", "sim/guest/", "sim/check/", "sim/history/", "sim/run/", "sim/programs/",
-        "sim/workload/odd_data.h"},
+       {"sim/os/process/", "sim/os/supervisor/", "sim/check/", "sim/history/", "sim/run/",
+        "sim/programs/", "sim/workload/odd_data.h"},
        {"fmt/", "nlohmann/"}},
       // The same for servers that open their own sockets and files.
       {"protocols/servers/",
-       {"sim/child/", "sim/guest/", "sim/check/", "sim/fault/catalogue.h", "sim/history/",
-        "sim/examples/", "sim/programs/", "sim/run/", "sim/runners/", "sim/workload/"},
+       {"sim/os/process/", "sim/os/secrets/", "sim/os/supervisor/", "sim/check/",
+        "sim/fault/catalogue.h", "sim/history/", "sim/programs/", "sim/run/", "sim/workload/"},
        {"fmt/", "google/protobuf/", "nlohmann/", "re2/", "sqlite3.h"}},
       // The template of a protocol.
       {"nodes/cpp/protocol/", {"sim/", "tools/cli/cli.h"}, {"gtest/"}},
@@ -182,7 +187,7 @@ std::vector<Layer> layers_above_sim() {
        {"google/protobuf/"}},
       // The simulator of the static site.
       {"tools/wasm/",
-       {"sim/play/", "sim/run/", "sim/report/", "sim/explore/", "sim/child/secrets/", "sim/core/",
+       {"sim/play/", "sim/run/", "sim/report/", "sim/explore/", "sim/os/secrets/", "sim/core/",
         "protocols/registry.h"},
        {"fmt/"}},
       {"tools/",
@@ -226,8 +231,8 @@ std::vector<Layer> layers_above_sim() {
 
 const std::vector<Layer>& layers() {
   static const std::vector<Layer> kLayers = [] {
-    std::vector<Layer> all = layers_of_sim();
-    for (Layer& layer : layers_of_projects()) all.push_back(std::move(layer));
+    std::vector<Layer> all = layers_of_projects();  // the first row that matches a file counts
+    for (Layer& layer : layers_of_sim()) all.push_back(std::move(layer));
     for (Layer& layer : layers_over_runs()) all.push_back(std::move(layer));
     for (const Layer& layer : layers_above_sim()) all.push_back(layer);
     return all;

@@ -214,7 +214,7 @@ TEST(NativeStarts, PassOneFunction) {
         "posix_spawnp(&pid, name);", "run_natively(words);", "run_tool(command);",
         "Spawned tool(command);", "std::make_unique<Child>(command);"}) {
     EXPECT_EQ(check_native_starts({"sim/driver/a.cc", code}).size(), 1u) << code;
-    EXPECT_EQ(check_native_starts({"sim/child/native/start.cc", code}).size(), 0u) << code;
+    EXPECT_EQ(check_native_starts({"sim/os/process/native/start.cc", code}).size(), 0u) << code;
   }
   EXPECT_EQ(check_native_starts({"sim/driver/a.cc", "store.system(name); // popen(x)"}).size(), 0u);
 }
@@ -359,14 +359,14 @@ TEST(Globals, AreFoundInNamespacesClassesAndFunctions) {
                                  "  static inline const Files* one = nullptr;",
                                  "  static std::map<int, std::shared_ptr<const Image>> one;",
                                  "  static StackPool one(3);"}) {
-    const Findings found = mutable_globals({"sim/guest/a.cc", line});
+    const Findings found = mutable_globals({"sim/os/supervisor/a.cc", line});
     ASSERT_EQ(found.size(), 1u) << line;
     EXPECT_EQ(found[0].message, "one");
   }
   for (const char* const line :
        {"constexpr int kOne = 1;", "  static const bool one = ask();", "  int one = 0;",
         "class One;", "  static int one() {", "using One = int;"})
-    EXPECT_EQ(to_string(mutable_globals({"sim/guest/a.cc", line})), "");
+    EXPECT_EQ(to_string(mutable_globals({"sim/os/supervisor/a.cc", line})), "");
 }
 
 }  // namespace

@@ -207,7 +207,8 @@ Findings check_kinds_of_protocols(const SourceFile& file) {
 }
 
 Findings check_native_starts(const SourceFile& file) {
-  if (!is_product_code(file.path) || file.path.starts_with("sim/child/native/start.")) return {};
+  if (!is_product_code(file.path) || file.path.starts_with("sim/os/process/native/start."))
+    return {};
   static const Regex kStart(
       R"(\b(exec[lv]p?e?|fexecve|SYS_execve(at)?|posix_spawnp?|popen|std::system|)"
       R"(start_natively|run_natively|run_tool)[(,]|(^|[(=!;{}]|return)\s*system\([^)]|)"

@@ -13,9 +13,6 @@
 #include <sstream>
 #include <system_error>
 
-#include "sim/child/host/host_view.h"
-#include "sim/child/secrets/secrets.h"
-#include "sim/child/temporary_root.h"
 #include "sim/core/check.h"
 #include "sim/core/crash/last_words.h"
 #include "sim/core/host/out_of_memory.h"
@@ -24,6 +21,9 @@
 #include "sim/driver/files/output_file.h"
 #include "sim/explore/campaign/store.h"
 #include "sim/history/printable.h"
+#include "sim/os/process/host/host_view.h"
+#include "sim/os/process/temporary_root.h"
+#include "sim/os/secrets/secrets.h"
 #include "sim/report/text.h"
 #include "sim/run/suggest.h"
 #include "tools/cli/bundle/verb.h"

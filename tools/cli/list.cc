@@ -12,7 +12,7 @@
 #include "sim/driver/example_results.h"
 #include "sim/driver/files/shell_words.h"
 #include "sim/explore/campaign/store.h"
-#include "sim/guest/catalogue/catalogue.h"
+#include "sim/os/supervisor/catalogue/catalogue.h"
 #include "sim/report/text.h"
 #include "sim/run/suggest.h"
 #include "sim/run/synonyms.h"

@@ -1,11 +1,11 @@
 // What reproducers and traces ask of the host about users' programs. A browser has no secrets,
 // paths or logs of bytes. The functions that runs reach answer so, and no run reaches the others.
-#include "sim/child/secrets/gate.h"
-#include "sim/child/secrets/secrets.h"
 #include "sim/core/check.h"
 #include "sim/explore/reproducer/replay/byte_comparison.h"
 #include "sim/explore/reproducer/replay/manifest.h"
 #include "sim/explore/reproducer/replay/program_paths.h"
+#include "sim/os/secrets/gate.h"
+#include "sim/os/secrets/secrets.h"
 
 namespace seedbed {
 namespace {

@@ -5,12 +5,12 @@
 #include <algorithm>
 
 #include "protocols/maelstrom/host/dialect.h"
-#include "sim/child/stderr_summary.h"
-#include "sim/child/stderr_tap.h"
 #include "sim/core/guard.h"
 #include "sim/core/hash.h"
-#include "sim/guest/guest.h"
-#include "sim/guest/run_state.h"
+#include "sim/os/process/stderr_summary.h"
+#include "sim/os/process/stderr_tap.h"
+#include "sim/os/supervisor/guest.h"
+#include "sim/os/supervisor/run_state.h"
 #include "sim/programs/channels/turns.h"
 #include "sim/programs/node/world_port.h"
 #include "sim/programs/records/recorder.h"

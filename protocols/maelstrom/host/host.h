@@ -20,7 +20,7 @@
 #include "protocols/maelstrom/host/alarms.h"
 #include "protocols/maelstrom/host/disk_service.h"
 #include "protocols/maelstrom/maelstrom.pb.h"
-#include "sim/child/node_programs.h"
+#include "sim/os/process/node_programs.h"
 #include "sim/programs/runner/runner.h"
 #include "sim/run/protocol.h"
 #include "sim/world/process.h"

@@ -17,7 +17,7 @@
 #include "protocols/servers/composer/template_links.h"
 #include "protocols/servers/composer/words.h"
 #include "sim/core/join.h"
-#include "sim/guest/trace/tracee.h"
+#include "sim/os/supervisor/trace/tracee.h"
 #include "sim/programs/channels/turns.h"
 #include "sim/programs/node/machine.h"
 #include "sim/programs/node/node_setup.h"

@@ -10,9 +10,9 @@
 #include <initializer_list>
 #include <vector>
 
-#include "sim/child/test_template.h"
 #include "sim/core/choice.h"
 #include "sim/core/time.h"
+#include "sim/os/process/test_template.h"
 
 namespace seedbed::servers {
 

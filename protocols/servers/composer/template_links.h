@@ -3,8 +3,8 @@
 
 #include <vector>
 
-#include "sim/child/test_template.h"
-#include "sim/guest/file_tree.h"
+#include "sim/os/process/test_template.h"
+#include "sim/os/supervisor/file_tree.h"
 
 namespace seedbed::servers {
 

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "protocols/servers/examples/database_sql.h"
-#include "sim/child/quoted_word.h"
+#include "sim/os/process/quoted_word.h"
 
 namespace seedbed::servers {
 namespace {

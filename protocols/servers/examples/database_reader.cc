@@ -12,8 +12,8 @@
 #include "protocols/servers/examples/database_sqlite.h"
 #include "protocols/servers/examples/example_client.h"
 #include "protocols/servers/servers.pb.h"
-#include "sim/child/command.h"
 #include "sim/core/wait.h"
+#include "sim/os/process/command.h"
 #include "sim/run/roles/program_roles.h"
 
 namespace seedbed::servers {

@@ -12,10 +12,10 @@
 #include <vector>
 
 #include "protocols/servers/examples/database_sql.h"
-#include "sim/child/temporary_root.h"
 #include "sim/core/guard.h"
-#include "sim/guest/data/storage.h"
-#include "sim/guest/file_tree.h"
+#include "sim/os/process/temporary_root.h"
+#include "sim/os/supervisor/data/storage.h"
+#include "sim/os/supervisor/file_tree.h"
 #include "sim/programs/records/json.h"
 
 namespace seedbed::servers {

@@ -8,9 +8,9 @@
 #include "protocols/servers/examples/example_client.h"
 #include "sim/check/payload.h"
 #include "sim/core/join.h"
-#include "sim/examples/comparison.h"
-#include "sim/examples/trial_words.h"
 #include "sim/programs/plan/options.pb.h"
+#include "sim/programs/requests/comparison.h"
+#include "sim/programs/requests/trial_words.h"
 
 namespace seedbed::servers {
 namespace {

@@ -4,13 +4,13 @@
 
 #include <charconv>
 
-#include "sim/child/secrets/secrets.h"
 #include "sim/core/guard.h"
-#include "sim/examples/calls.h"
-#include "sim/examples/slots.h"
+#include "sim/os/secrets/secrets.h"
 #include "sim/programs/network/addresses.h"
 #include "sim/programs/node/node_setup.h"
 #include "sim/programs/records/json.h"
+#include "sim/programs/requests/calls.h"
+#include "sim/programs/requests/slots.h"
 
 namespace seedbed::servers {
 namespace {

@@ -4,10 +4,10 @@
 
 #include <algorithm>
 
-#include "sim/examples/comparison.h"
-#include "sim/examples/http_stream.h"
-#include "sim/examples/records.h"
 #include "sim/programs/plan/options.pb.h"
+#include "sim/programs/requests/comparison.h"
+#include "sim/programs/requests/http_stream.h"
+#include "sim/programs/requests/records.h"
 #include "sim/run/roles/program_roles.h"
 
 namespace seedbed::servers {

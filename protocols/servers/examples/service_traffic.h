@@ -14,10 +14,10 @@
 #include <utility>
 #include <vector>
 
-#include "sim/examples/trial_result.pb.h"
 #include "sim/programs/network/segment_gate.h"
 #include "sim/programs/network/traffic/conversation.h"
 #include "sim/programs/node/shared_run.h"
+#include "sim/programs/requests/trial_result.pb.h"
 
 namespace seedbed::servers {
 

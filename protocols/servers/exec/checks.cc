@@ -5,7 +5,7 @@
 #include "protocols/servers/exec/host.h"
 #include "protocols/servers/exec/runner_link.h"
 #include "sim/check/compat/stored_sentence.h"
-#include "sim/child/stderr_summary.h"
+#include "sim/os/process/stderr_summary.h"
 #include "sim/programs/checks/refusals.h"
 #include "sim/programs/records/crash_reports.h"
 #include "sim/programs/records/printed_text.h"

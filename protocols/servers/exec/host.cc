@@ -9,7 +9,7 @@
 #include "protocols/servers/exec/runner_link.h"
 #include "protocols/servers/exec/start_pause.h"
 #include "protocols/servers/servers.pb.h"
-#include "sim/guest/deadlock.h"
+#include "sim/os/supervisor/deadlock.h"
 #include "sim/programs/node/machine.h"
 #include "sim/programs/node/node_setup.h"
 #include "sim/run/roles/exec_names.h"

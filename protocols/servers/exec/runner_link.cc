@@ -5,9 +5,9 @@
 
 #include "sim/core/guard.h"
 #include "sim/core/strings.h"
+#include "sim/programs/runners/plugins.h"
 #include "sim/run/roles/exec_names.h"
 #include "sim/run/roles/observations.h"
-#include "sim/runners/plugins.h"
 
 namespace seedbed::servers {
 

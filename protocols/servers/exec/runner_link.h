@@ -8,10 +8,10 @@
 #include <string>
 
 #include "protocols/servers/servers.pb.h"
-#include "sim/guest/stalls/test_gate.h"
+#include "sim/os/supervisor/stalls/test_gate.h"
 #include "sim/programs/node/machine.h"
+#include "sim/programs/runners/test_runner.h"
 #include "sim/run/branch/command_start.h"
-#include "sim/runners/test_runner.h"
 
 namespace seedbed::servers {
 

@@ -6,8 +6,8 @@
 #include <optional>
 #include <utility>
 
-#include "sim/child/host/program_inputs.h"
-#include "sim/guest/snapshot/first_thread.h"
+#include "sim/os/process/host/program_inputs.h"
+#include "sim/os/supervisor/snapshot/first_thread.h"
 #include "sim/programs/node/machine.h"
 #include "sim/run/branch/command_start.h"
 

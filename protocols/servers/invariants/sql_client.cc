@@ -8,8 +8,8 @@
 #include <optional>
 #include <set>
 
-#include "sim/child/command.h"
 #include "sim/core/strings.h"
+#include "sim/os/process/command.h"
 
 namespace seedbed::servers {
 namespace {

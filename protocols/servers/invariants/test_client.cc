@@ -9,7 +9,7 @@
 #include "protocols/servers/composer/words.h"
 #include "protocols/servers/servers.pb.h"
 #include "sim/check/payload.h"
-#include "sim/guest/trace/tracee.h"
+#include "sim/os/supervisor/trace/tracee.h"
 #include "sim/programs/channels/late_looks.h"
 #include "sim/programs/channels/turns.h"
 #include "sim/programs/checks/checks.h"

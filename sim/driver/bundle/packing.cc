@@ -7,10 +7,6 @@
 #include <functional>
 #include <sstream>
 
-#include "sim/child/host/project.h"
-#include "sim/child/secrets/gate.h"
-#include "sim/child/secrets/secrets.h"
-#include "sim/child/secrets/short_secrets.h"
 #include "sim/core/join.h"
 #include "sim/driver/files/bundles.h"
 #include "sim/driver/files/output_file.h"
@@ -21,8 +17,12 @@
 #include "sim/explore/reproducer/replay/manifest.h"
 #include "sim/explore/reproducer/replay/program_paths.h"
 #include "sim/explore/reproducer/replay/program_regression.h"
-#include "sim/guest/guest.h"
-#include "sim/image/bundle.h"
+#include "sim/os/image/bundle.h"
+#include "sim/os/process/host/project.h"
+#include "sim/os/secrets/gate.h"
+#include "sim/os/secrets/secrets.h"
+#include "sim/os/secrets/short_secrets.h"
+#include "sim/os/supervisor/guest.h"
 #include "sim/programs/plan/program_plan.h"
 #include "sim/programs/supervision.pb.h"
 #include "sim/run/plan/subject.h"

@@ -6,16 +6,16 @@
 #include <filesystem>
 #include <fstream>
 
-#include "sim/child/host/project.h"
-#include "sim/child/secrets/gate.h"
-#include "sim/child/secrets/secret_rules.h"
-#include "sim/child/secrets/secrets.h"
-#include "sim/compose/secrets/private_values.h"
 #include "sim/core/join.h"
 #include "sim/core/strings.h"
 #include "sim/driver/files/shell_words.h"
 #include "sim/explore/reproducer/replay/manifest.h"
 #include "sim/explore/reproducer/replay/variables.h"
+#include "sim/os/process/host/project.h"
+#include "sim/os/secrets/gate.h"
+#include "sim/os/secrets/secret_rules.h"
+#include "sim/os/secrets/secrets.h"
+#include "sim/programs/compose/secrets/private_values.h"
 
 namespace seedbed {
 namespace {

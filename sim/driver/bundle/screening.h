@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/image/census.h"
+#include "sim/os/image/census.h"
 #include "sim/run/scenario.h"
 
 namespace seedbed {

@@ -7,9 +7,9 @@
 #include "sim/core/join.h"
 #include "sim/driver/examples/search_worker.h"
 #include "sim/driver/examples/trials.h"
-#include "sim/examples/example_scenario.h"
 #include "sim/explore/campaign/ending.h"
 #include "sim/programs/plan/program_plan.h"
+#include "sim/programs/requests/example_scenario.h"
 #include "sim/run/assignment.h"
 
 namespace seedbed {

@@ -10,12 +10,12 @@
 #include <tuple>
 #include <utility>
 
-#include "sim/child/process_tree.h"
-#include "sim/child/usage_clock.h"
 #include "sim/core/check.h"
-#include "sim/examples/example_scenario.h"
 #include "sim/explore/campaign/worker.h"
 #include "sim/explore/worker_process.h"
+#include "sim/os/process/process_tree.h"
+#include "sim/os/process/usage_clock.h"
+#include "sim/programs/requests/example_scenario.h"
 #include "sim/report/sections.h"
 
 namespace seedbed {

@@ -1,4 +1,4 @@
-// Runs a function of sim/examples/search/search.h in a worker process, which this process can end
+// Runs a function of sim/programs/requests/search/search.h in a worker process, which this process can end
 // in the middle of a trial. The worker waits for permission before each trial.
 //
 //   const SearchJob job{.scenario = reduced, .search = examples::search, .on_finding = keep};
@@ -15,8 +15,8 @@
 #include <vector>
 
 #include "sim/driver/driver_context.h"
-#include "sim/examples/search/search.h"
 #include "sim/explore/reproducer/reproducer.h"
+#include "sim/programs/requests/search/search.h"
 
 namespace seedbed {
 

@@ -8,10 +8,10 @@
 
 #include "sim/core/join.h"
 #include "sim/driver/examples/search_worker.h"
-#include "sim/examples/example_scenario.h"
-#include "sim/examples/files/recording.h"
 #include "sim/explore/campaign/ending.h"
 #include "sim/explore/stored_diagnosis.h"
+#include "sim/programs/requests/example_scenario.h"
+#include "sim/programs/requests/files/recording.h"
 
 namespace seedbed {
 namespace {

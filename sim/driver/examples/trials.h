@@ -1,4 +1,4 @@
-// What the commands do with example requests (sim/examples). The declarations need no schema of
+// What the commands do with example requests (sim/programs/requests). The declarations need no schema of
 // programs, so a lean program can have stand-ins for them (tools/cli/lean).
 //
 //   if (has_examples(scenario)) search = search_examples(scenario, {.seed = 1}, context);

@@ -2,12 +2,12 @@
 
 #include <fmt/format.h>
 
-#include "sim/child/host/project.h"
-#include "sim/child/temporary_root.h"
 #include "sim/core/join.h"
 #include "sim/explore/reproducer/replay/manifest.h"
-#include "sim/guest/file_tree.h"
-#include "sim/image/bundle.h"
+#include "sim/os/image/bundle.h"
+#include "sim/os/process/host/project.h"
+#include "sim/os/process/temporary_root.h"
+#include "sim/os/supervisor/file_tree.h"
 #include "sim/run/roles/scenario_inputs.h"
 
 namespace seedbed {

@@ -13,11 +13,11 @@
 #include <set>
 #include <utility>
 
-#include "sim/child/secrets/secrets.h"
 #include "sim/core/check.h"
 #include "sim/core/host/shortage.h"
 #include "sim/driver/load/files_read.h"
 #include "sim/explore/concealed_trace.h"
+#include "sim/os/secrets/secrets.h"
 
 namespace seedbed {
 namespace {

@@ -4,7 +4,7 @@
 
 #include "sim/core/check.h"
 #include "sim/explore/reproducer/reproducer.h"
-#include "sim/image/bundle_mark.h"
+#include "sim/os/image/bundle_mark.h"
 #include "sim/trace/frame.h"
 
 namespace seedbed {

@@ -6,14 +6,14 @@
 #include <fstream>
 #include <sstream>
 
-#include "sim/child/secrets/secrets.h"
 #include "sim/core/check.h"
 #include "sim/driver/files/bundles.h"
 #include "sim/driver/files/output_file.h"
 #include "sim/driver/load/files_read.h"
 #include "sim/driver/load/scenario_files.h"
 #include "sim/explore/reproducer/same_failure.h"
-#include "sim/image/bundle_mark.h"
+#include "sim/os/image/bundle_mark.h"
+#include "sim/os/secrets/secrets.h"
 
 namespace seedbed {
 

@@ -2,8 +2,8 @@
 
 #include <system_error>
 
-#include "sim/child/temporary_root.h"
 #include "sim/driver/files/output_file.h"
+#include "sim/os/process/temporary_root.h"
 
 namespace seedbed {
 

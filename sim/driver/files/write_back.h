@@ -10,7 +10,7 @@
 #include <optional>
 #include <vector>
 
-#include "sim/guest/run_state.h"
+#include "sim/os/supervisor/run_state.h"
 
 namespace seedbed {
 

@@ -6,11 +6,11 @@
 #include <sstream>
 #include <system_error>
 
-#include "sim/child/variables.h"
 #include "sim/core/strings.h"
 #include "sim/driver/files/shell_words.h"
-#include "sim/guest/code/elf_file.h"
-#include "sim/guest/code/runtime_files.h"
+#include "sim/os/process/variables.h"
+#include "sim/os/supervisor/code/elf_file.h"
+#include "sim/os/supervisor/code/runtime_files.h"
 
 namespace seedbed {
 namespace {

@@ -5,11 +5,11 @@
 #include <algorithm>
 #include <optional>
 
-#include "sim/child/temporary_root.h"
 #include "sim/driver/files/reproducer_files.h"
 #include "sim/driver/flaky/plain_tests.h"
 #include "sim/driver/flaky/search.h"
 #include "sim/explore/reproducer.pb.h"
+#include "sim/os/process/temporary_root.h"
 
 namespace seedbed {
 namespace {

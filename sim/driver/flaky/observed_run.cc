@@ -9,7 +9,7 @@
 #include "sim/core/stall_event.h"
 #include "sim/driver/files/output_file.h"
 #include "sim/driver/files/write_back.h"
-#include "sim/guest/strace/strace.h"
+#include "sim/os/supervisor/strace/strace.h"
 #include "sim/run/roles/exec_names.h"
 #include "sim/run/roles/scenario_inputs.h"
 

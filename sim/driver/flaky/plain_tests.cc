@@ -2,11 +2,11 @@
 
 #include <filesystem>
 
-#include "sim/child/command.h"
 #include "sim/core/check.h"
 #include "sim/driver/flaky/observed_run.h"
 #include "sim/driver/flaky/runner_host.h"
 #include "sim/driver/flaky/test_scenario.h"
+#include "sim/os/process/command.h"
 #include "sim/programs/plan/options.pb.h"
 #include "sim/programs/plan/program_plan.h"
 

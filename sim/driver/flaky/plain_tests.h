@@ -3,8 +3,8 @@
 //   if (const PlainTests tests = tests_of_plain_command(scenario); tests.runs_none()) ...
 #pragma once
 
+#include "sim/programs/runners/test_runner.h"
 #include "sim/run/scenario.h"
-#include "sim/runners/test_runner.h"
 
 namespace seedbed {
 

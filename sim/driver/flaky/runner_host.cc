@@ -5,14 +5,14 @@
 
 #include <algorithm>
 
-#include "sim/child/command.h"
-#include "sim/child/quoted_word.h"
 #include "sim/core/check.h"
 #include "sim/core/join.h"
 #include "sim/core/strings.h"
 #include "sim/driver/flaky/observed_run.h"
 #include "sim/driver/flaky/suite/native_build.h"
 #include "sim/driver/flaky/test_scenario.h"
+#include "sim/os/process/command.h"
+#include "sim/os/process/quoted_word.h"
 #include "sim/programs/plan/options.pb.h"
 #include "sim/programs/plan/program_plan.h"
 #include "sim/run/roles/option_value.h"

@@ -11,8 +11,8 @@
 #include <string>
 #include <string_view>
 
+#include "sim/programs/runners/suite_host.h"
 #include "sim/run/scenario.h"
-#include "sim/runners/suite_host.h"
 
 namespace seedbed {
 

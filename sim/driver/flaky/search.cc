@@ -7,9 +7,6 @@
 #include <filesystem>
 #include <set>
 
-#include "sim/child/runtimes.h"
-#include "sim/child/temporary_root.h"
-#include "sim/child/usage_clock.h"
 #include "sim/core/check.h"
 #include "sim/core/stall_event.h"
 #include "sim/driver/cycle.h"
@@ -22,6 +19,9 @@
 #include "sim/explore/reproducer/shrink_clock.h"
 #include "sim/explore/twice.h"
 #include "sim/explore/worker_process.h"
+#include "sim/os/process/runtimes.h"
+#include "sim/os/process/temporary_root.h"
+#include "sim/os/process/usage_clock.h"
 #include "sim/programs/plan/options.pb.h"
 #include "sim/programs/plan/program_plan.h"
 #include "sim/report/text.h"

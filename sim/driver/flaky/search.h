@@ -8,12 +8,12 @@
 #include <string>
 #include <vector>
 
-#include "sim/child/host/program_inputs.h"
 #include "sim/driver/cycle.h"
 #include "sim/driver/driver_context.h"
 #include "sim/driver/flaky/observed_run.h"
 #include "sim/driver/flaky/stall_analysis.h"
 #include "sim/driver/outcome.h"
+#include "sim/os/process/host/program_inputs.h"
 
 namespace seedbed {
 

@@ -22,7 +22,7 @@
 #include "sim/core/stall_event.h"
 #include "sim/driver/flaky/worker_json.h"
 #include "sim/explore/worker_process.h"
-#include "sim/guest/stalls/stall_experiment.h"
+#include "sim/os/supervisor/stalls/stall_experiment.h"
 #include "sim/run/roles/scenario_inputs.h"
 
 namespace seedbed {

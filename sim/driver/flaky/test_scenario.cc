@@ -1,8 +1,8 @@
 #include "sim/driver/flaky/test_scenario.h"
 
-#include "sim/child/quoted_word.h"
 #include "sim/driver/files/shell_words.h"
 #include "sim/driver/flaky/search.h"
+#include "sim/os/process/quoted_word.h"
 
 namespace seedbed {
 

@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
+#include "sim/programs/runners/test_runner.h"
 #include "sim/run/scenario.h"
-#include "sim/runners/test_runner.h"
 
 namespace seedbed {
 

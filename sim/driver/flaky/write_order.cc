@@ -7,10 +7,10 @@
 #include <utility>
 #include <vector>
 
-#include "sim/child/secrets/secrets.h"
 #include "sim/driver/flaky/worker_json.h"
-#include "sim/guest/output_log.h"
-#include "sim/guest/run_state.h"
+#include "sim/os/secrets/secrets.h"
+#include "sim/os/supervisor/output_log.h"
+#include "sim/os/supervisor/run_state.h"
 
 namespace seedbed {
 namespace {

@@ -2,8 +2,8 @@
 
 #include <fmt/format.h>
 
-#include "sim/child/forked.h"
 #include "sim/explore/reproducer/reproducer.h"
+#include "sim/os/process/forked.h"
 #include "sim/run/run.h"
 
 namespace seedbed {

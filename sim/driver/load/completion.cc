@@ -4,15 +4,15 @@
 #include <filesystem>
 #include <optional>
 
-#include "sim/compose/host_databases.h"
 #include "sim/driver/load/cluster_faults.h"
 #include "sim/driver/load/default_faults.h"
 #include "sim/driver/load/default_table.h"
 #include "sim/driver/load/example_requests.h"
-#include "sim/examples/example_scenario.h"
+#include "sim/programs/compose/host_databases.h"
 #include "sim/programs/plan/program_plan.h"
 #include "sim/programs/plan/rules_of.h"
 #include "sim/programs/plan/server_kit.h"
+#include "sim/programs/requests/example_scenario.h"
 #include "sim/run/plan/subject.h"
 #include "sim/run/rates.h"
 #include "sim/run/roles/option_value.h"

@@ -5,17 +5,17 @@
 #include <algorithm>
 #include <utility>
 
-#include "sim/child/secrets/gate.h"
-#include "sim/compose/project.h"
-#include "sim/compose/scenario_text.h"
-#include "sim/compose/translation.h"
 #include "sim/core/join.h"
 #include "sim/driver/load/calm_trial.h"
 #include "sim/driver/load/completion.h"
 #include "sim/driver/load/example_requests.h"
 #include "sim/driver/load/named_programs.h"
 #include "sim/driver/load/readers.h"
-#include "sim/image/fetch.h"
+#include "sim/os/image/fetch.h"
+#include "sim/os/secrets/gate.h"
+#include "sim/programs/compose/project.h"
+#include "sim/programs/compose/scenario_text.h"
+#include "sim/programs/compose/translation.h"
 #include "sim/run/text/unknown_protocol.h"
 
 namespace seedbed {

@@ -11,8 +11,8 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/compose/tree.h"
-#include "sim/examples/files/service_ports.h"
+#include "sim/programs/compose/tree.h"
+#include "sim/programs/requests/files/service_ports.h"
 #include "sim/run/text/unvalidated_scenario.h"
 
 namespace seedbed {

@@ -4,14 +4,14 @@
 
 #include <algorithm>
 
-#include "sim/child/variables.h"
 #include "sim/core/check.h"
 #include "sim/core/join.h"
-#include "sim/examples/example_scenario.h"
-#include "sim/examples/files/headers.h"
-#include "sim/examples/files/request_files.h"
+#include "sim/os/process/variables.h"
 #include "sim/programs/plan/options.pb.h"
 #include "sim/programs/plan/program_plan.h"
+#include "sim/programs/requests/example_scenario.h"
+#include "sim/programs/requests/files/headers.h"
+#include "sim/programs/requests/files/request_files.h"
 
 namespace seedbed {
 namespace {

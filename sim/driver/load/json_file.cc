@@ -3,12 +3,12 @@
 
 #include <algorithm>
 
-#include "sim/child/secrets/secrets.h"
-#include "sim/compose/scenario_text.h"
 #include "sim/driver/load/readers.h"
 #include "sim/history/formats/bad_input.h"
 #include "sim/history/formats/jepsen/edn_parser.h"
 #include "sim/history/formats/utf8.h"
+#include "sim/os/secrets/secrets.h"
+#include "sim/programs/compose/scenario_text.h"
 
 namespace seedbed {
 namespace {

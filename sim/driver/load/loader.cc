@@ -6,9 +6,6 @@
 #include <memory>
 #include <utility>
 
-#include "sim/child/command.h"
-#include "sim/child/secrets/secrets.h"
-#include "sim/compose/project.h"
 #include "sim/core/check.h"
 #include "sim/core/join.h"
 #include "sim/core/strings.h"
@@ -21,6 +18,9 @@
 #include "sim/driver/load/settings.h"
 #include "sim/explore/campaign/detection.h"
 #include "sim/explore/reproducer/replay/recorded_rules.h"
+#include "sim/os/process/command.h"
+#include "sim/os/secrets/secrets.h"
+#include "sim/programs/compose/project.h"
 #include "sim/run/assignment.h"
 #include "sim/run/draw.h"
 #include "sim/run/field_place.h"

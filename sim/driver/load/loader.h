@@ -13,10 +13,10 @@
 #include <string>
 #include <vector>
 
-#include "sim/child/variables.h"
 #include "sim/driver/driver_context.h"
 #include "sim/driver/load/draft.h"
 #include "sim/driver/load/scenario_files.h"
+#include "sim/os/process/variables.h"
 
 namespace seedbed {
 

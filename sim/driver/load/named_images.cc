@@ -6,11 +6,11 @@
 #include <sstream>
 #include <vector>
 
-#include "sim/child/host/host_view.h"
 #include "sim/core/check.h"
-#include "sim/image/account.h"
-#include "sim/image/image.h"
-#include "sim/image/store.h"
+#include "sim/os/image/account.h"
+#include "sim/os/image/image.h"
+#include "sim/os/image/store.h"
+#include "sim/os/process/host/host_view.h"
 #include "sim/programs/plan/program_plan.h"
 #include "sim/report/text.h"
 #include "sim/run/roles/program_roles.h"

@@ -5,11 +5,11 @@
 #include <filesystem>
 #include <fstream>
 
-#include "sim/child/secrets/gate.h"
-#include "sim/child/secrets/secret_rules.h"
-#include "sim/child/secrets/secrets.h"
 #include "sim/core/check.h"
 #include "sim/core/join.h"
+#include "sim/os/secrets/gate.h"
+#include "sim/os/secrets/secret_rules.h"
+#include "sim/os/secrets/secrets.h"
 #include "sim/programs/plan/program_plan.h"
 #include "sim/run/plan/subject.h"
 

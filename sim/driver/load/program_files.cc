@@ -13,9 +13,6 @@
 #include <set>
 #include <sstream>
 
-#include "sim/child/secrets/gate.h"
-#include "sim/child/secrets/secrets.h"
-#include "sim/child/test_template.h"
 #include "sim/core/check.h"
 #include "sim/core/crash/last_words.h"
 #include "sim/core/hash.h"
@@ -23,10 +20,13 @@
 #include "sim/driver/load/named_programs.h"
 #include "sim/explore/child.h"
 #include "sim/explore/reproducer/replay/limit_endings.h"
-#include "sim/guest/environment.h"
-#include "sim/guest/file_tree.h"
-#include "sim/guest/guest.h"
-#include "sim/guest/run_state.h"
+#include "sim/os/process/test_template.h"
+#include "sim/os/secrets/gate.h"
+#include "sim/os/secrets/secrets.h"
+#include "sim/os/supervisor/environment.h"
+#include "sim/os/supervisor/file_tree.h"
+#include "sim/os/supervisor/guest.h"
+#include "sim/os/supervisor/run_state.h"
 #include "sim/programs/supervision.pb.h"
 #include "sim/run/plan/subject.h"
 #include "sim/run/roles/composer_role.h"

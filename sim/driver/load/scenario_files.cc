@@ -10,12 +10,12 @@
 #include <set>
 #include <system_error>
 
-#include "sim/compose/project.h"
 #include "sim/core/check.h"
 #include "sim/core/join.h"
 #include "sim/core/strings.h"
 #include "sim/driver/load/files_read.h"
 #include "sim/history/formats/encoding.h"
+#include "sim/programs/compose/project.h"
 #include "sim/run/suggest.h"
 
 namespace seedbed {

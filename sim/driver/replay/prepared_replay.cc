@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <set>
 
-#include "sim/child/secrets/secrets.h"
 #include "sim/core/check.h"
 #include "sim/core/join.h"
 #include "sim/driver/files/bundles.h"
@@ -18,6 +17,7 @@
 #include "sim/explore/reproducer/replay/program_paths.h"
 #include "sim/explore/reproducer/replay/recorded_rules.h"
 #include "sim/explore/reproducer/replay/variables.h"
+#include "sim/os/secrets/secrets.h"
 #include "sim/run/plan/subject.h"
 
 namespace seedbed {

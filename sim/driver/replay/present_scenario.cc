@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "sim/child/secrets/secrets.h"
 #include "sim/core/check.h"
 #include "sim/explore/reproducer/replay/manifest.h"
+#include "sim/os/secrets/secrets.h"
 #include "sim/run/roles/program_roles.h"
 
 namespace seedbed {

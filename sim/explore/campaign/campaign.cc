@@ -25,8 +25,6 @@
 #include <optional>
 #include <utility>
 
-#include "sim/child/host_limits.h"
-#include "sim/child/usage_clock.h"
 #include "sim/core/check.h"
 #include "sim/core/host/out_of_memory.h"
 #include "sim/explore/campaign/channel.h"
@@ -35,6 +33,8 @@
 #include "sim/explore/campaign/worker.h"
 #include "sim/explore/child.h"
 #include "sim/explore/stored_diagnosis.h"
+#include "sim/os/process/host_limits.h"
+#include "sim/os/process/usage_clock.h"
 #include "sim/run/branch/command_start.h"
 #include "sim/run/gaps/gaps.h"
 

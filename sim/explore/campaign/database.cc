@@ -4,7 +4,7 @@
 
 #include <utility>
 
-#include "sim/child/secrets/secrets.h"
+#include "sim/os/secrets/secrets.h"
 
 namespace seedbed {
 namespace {

@@ -8,7 +8,6 @@
 #include <utility>
 
 #include "sim/check/compat/stored_sentence.h"
-#include "sim/child/secrets/secrets.h"
 #include "sim/core/check.h"
 #include "sim/core/hash.h"
 #include "sim/core/join.h"
@@ -16,6 +15,7 @@
 #include "sim/explore/campaign/kept.h"
 #include "sim/explore/campaign/merge.h"
 #include "sim/explore/campaign/shard.h"
+#include "sim/os/secrets/secrets.h"
 
 namespace seedbed {
 namespace {

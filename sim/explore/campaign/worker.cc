@@ -15,7 +15,6 @@
 #include <utility>
 #include <vector>
 
-#include "sim/child/process_tree.h"
 #include "sim/core/crash/last_words.h"
 #include "sim/core/host/out_of_memory.h"
 #include "sim/explore/campaign/channel.h"
@@ -30,6 +29,7 @@
 #include "sim/explore/reproducer/replay/limit_endings.h"
 #include "sim/explore/stored_diagnosis.h"
 #include "sim/explore/twice.h"
+#include "sim/os/process/process_tree.h"
 #include "sim/run/branch/seed_runner.h"
 #include "sim/run/defaults.h"
 #include "sim/run/plan/subject.h"

@@ -11,14 +11,14 @@
 #include <system_error>
 #include <utility>
 
-#include "sim/child/process_tree.h"
-#include "sim/child/usage_clock.h"
 #include "sim/core/check.h"
 #include "sim/explore/campaign/ledger.h"
 #include "sim/explore/campaign/worker.h"
 #include "sim/explore/controls/calm_run.h"
 #include "sim/explore/controls/control_runs.h"
 #include "sim/explore/explorers/explorer.h"
+#include "sim/os/process/process_tree.h"
+#include "sim/os/process/usage_clock.h"
 #include "sim/run/gaps/gaps.h"
 #include "sim/run/roles/program_roles.h"
 

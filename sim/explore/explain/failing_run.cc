@@ -6,11 +6,11 @@
 #include <map>
 #include <utility>
 
-#include "sim/child/real_deadline.h"
 #include "sim/core/arena/arena.h"
 #include "sim/core/check.h"
 #include "sim/explore/record.h"
 #include "sim/explore/worker_process.h"
+#include "sim/os/process/real_deadline.h"
 #include "sim/run/branch/steering.h"
 #include "sim/run/roles/scenario_inputs.h"
 #include "sim/run/roles/setup_phase.h"

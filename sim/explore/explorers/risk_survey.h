@@ -20,7 +20,7 @@
 
 #include "sim/core/event.h"
 #include "sim/explore/controls.pb.h"
-#include "sim/guest/data/disk_callers.h"
+#include "sim/os/supervisor/data/disk_callers.h"
 #include "sim/run/scenario.h"
 
 namespace seedbed {

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "sim/child/process_tree.h"
 #include "sim/explore/explorers/dense_run.h"
+#include "sim/os/process/process_tree.h"
 #include "sim/run/plan/phases.h"
 #include "sim/run/roles/option_value.h"
 #include "sim/run/roles/stall_draw.h"

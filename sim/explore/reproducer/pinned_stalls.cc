@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "sim/core/stall_event.h"
-#include "sim/guest/stalls/stall_experiment.h"
+#include "sim/os/supervisor/stalls/stall_experiment.h"
 #include "sim/run/roles/scenario_inputs.h"
 
 namespace seedbed {

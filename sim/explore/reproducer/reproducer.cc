@@ -11,8 +11,6 @@
 #include <utility>
 
 #include "sim/check/compat/stored_sentence.h"
-#include "sim/child/secrets/gate.h"
-#include "sim/child/secrets/secrets.h"
 #include "sim/core/check.h"
 #include "sim/core/hash.h"
 #include "sim/explore/reproducer.pb.h"
@@ -24,6 +22,8 @@
 #include "sim/explore/reproducer/replay/recorded_rules.h"
 #include "sim/explore/stored_diagnosis.h"
 #include "sim/explore/stored_scenario.h"
+#include "sim/os/secrets/gate.h"
+#include "sim/os/secrets/secrets.h"
 #include "sim/run/branch/steering.h"
 #include "sim/run/components/components.h"
 #include "sim/run/plan/clients_only.h"

@@ -9,7 +9,7 @@
 #include <cstddef>
 #include <cstdint>
 
-#include "sim/child/process_tree.h"
+#include "sim/os/process/process_tree.h"
 
 namespace seedbed {
 

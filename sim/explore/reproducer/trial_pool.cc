@@ -5,8 +5,8 @@
 #include <thread>
 #include <utility>
 
-#include "sim/child/process_tree.h"
 #include "sim/core/check.h"
+#include "sim/os/process/process_tree.h"
 #include "sim/run/branch/variant_runner.h"
 
 namespace seedbed {

@@ -7,8 +7,8 @@
 #include <string>
 #include <string_view>
 
-#include "sim/guest/command.h"
-#include "sim/guest/guest.h"
+#include "sim/os/supervisor/command.h"
+#include "sim/os/supervisor/guest.h"
 
 namespace seedbed::programs {
 

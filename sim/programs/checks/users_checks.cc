@@ -7,14 +7,14 @@
 #include <set>
 #include <stdexcept>
 
-#include "sim/child/child.h"
-#include "sim/child/host/host_view.h"
-#include "sim/child/native/write_guard.h"
-#include "sim/child/stderr_summary.h"
 #include "sim/core/guard.h"
 #include "sim/core/join.h"
-#include "sim/guest/file_tree.h"
-#include "sim/guest/guest.h"
+#include "sim/os/process/child.h"
+#include "sim/os/process/host/host_view.h"
+#include "sim/os/process/native/write_guard.h"
+#include "sim/os/process/stderr_summary.h"
+#include "sim/os/supervisor/file_tree.h"
+#include "sim/os/supervisor/guest.h"
 #include "sim/programs/aside/aside.h"
 #include "sim/programs/checks/checker_input.h"
 #include "sim/programs/checks/checks.h"

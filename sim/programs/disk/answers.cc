@@ -4,8 +4,8 @@
 #include <span>
 #include <vector>
 
-#include "sim/child/host/program_inputs.h"
-#include "sim/guest/data/disk_callers.h"
+#include "sim/os/process/host/program_inputs.h"
+#include "sim/os/supervisor/data/disk_callers.h"
 #include "sim/programs/disk/file_system.h"
 
 namespace seedbed::programs {

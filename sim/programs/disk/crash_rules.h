@@ -4,7 +4,7 @@
 #pragma once
 
 #include "sim/core/time.h"
-#include "sim/guest/data/file_system_type.h"
+#include "sim/os/supervisor/data/file_system_type.h"
 
 namespace seedbed::programs {
 

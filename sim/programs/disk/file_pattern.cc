@@ -4,7 +4,7 @@
 #include <utility>
 #include <vector>
 
-#include "sim/guest/data/storage.h"
+#include "sim/os/supervisor/data/storage.h"
 
 namespace seedbed::programs {
 namespace {

@@ -18,7 +18,7 @@
 #include <utility>
 #include <vector>
 
-#include "sim/guest/data/storage.h"
+#include "sim/os/supervisor/data/storage.h"
 #include "sim/programs/disk/crash_rules.h"
 #include "sim/programs/disk/loss_log.h"
 #include "sim/programs/disk/overtaking_change.h"

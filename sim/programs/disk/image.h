@@ -5,8 +5,8 @@
 
 #include <memory>
 
-#include "sim/guest/data/storage.h"
-#include "sim/guest/guest.h"
+#include "sim/os/supervisor/data/storage.h"
+#include "sim/os/supervisor/guest.h"
 
 namespace seedbed::programs {
 

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "sim/core/scheduler.h"
-#include "sim/guest/data/range_set.h"
+#include "sim/os/supervisor/data/range_set.h"
 
 namespace seedbed::programs {
 

@@ -6,9 +6,9 @@
 #include <iterator>
 #include <utility>
 
-#include "sim/child/child.h"
 #include "sim/core/hash.h"
-#include "sim/guest/file_tree.h"
+#include "sim/os/process/child.h"
+#include "sim/os/supervisor/file_tree.h"
 #include "sim/programs/disk/node_disk.h"
 
 namespace seedbed::programs {

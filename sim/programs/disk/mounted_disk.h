@@ -8,7 +8,7 @@
 #include <set>
 #include <string>
 
-#include "sim/guest/data/data_directory.h"
+#include "sim/os/supervisor/data/data_directory.h"
 #include "sim/programs/disk/file_system.h"
 
 namespace seedbed::programs {

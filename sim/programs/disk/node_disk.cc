@@ -6,14 +6,14 @@
 #include <set>
 #include <utility>
 
-#include "sim/child/child.h"
-#include "sim/child/host/host_view.h"
 #include "sim/core/guard.h"
-#include "sim/guest/call.h"
-#include "sim/guest/data/data_directory.h"
-#include "sim/guest/file_tree.h"
-#include "sim/guest/root/host_entries.h"
-#include "sim/guest/root/root_files.h"
+#include "sim/os/process/child.h"
+#include "sim/os/process/host/host_view.h"
+#include "sim/os/supervisor/call.h"
+#include "sim/os/supervisor/data/data_directory.h"
+#include "sim/os/supervisor/file_tree.h"
+#include "sim/os/supervisor/root/host_entries.h"
+#include "sim/os/supervisor/root/root_files.h"
 #include "sim/programs/disk/file_system.h"
 #include "sim/programs/disk/image.h"
 #include "sim/programs/disk/mounted_disk.h"

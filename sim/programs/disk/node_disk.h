@@ -19,8 +19,8 @@
 #include <string>
 #include <vector>
 
-#include "sim/guest/data/file_system_type.h"
-#include "sim/guest/guest.h"
+#include "sim/os/supervisor/data/file_system_type.h"
+#include "sim/os/supervisor/guest.h"
 #include "sim/world/env.h"
 
 namespace seedbed::programs {

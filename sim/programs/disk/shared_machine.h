@@ -10,8 +10,8 @@
 #include <set>
 #include <string>
 
-#include "sim/guest/file_tree.h"
-#include "sim/guest/net/stack.h"
+#include "sim/os/supervisor/file_tree.h"
+#include "sim/os/supervisor/net/stack.h"
 #include "sim/world/env.h"
 
 namespace seedbed {

@@ -10,8 +10,8 @@
 #include <filesystem>
 #include <fstream>
 
-#include "sim/child/host/host_view.h"
 #include "sim/core/guard.h"
+#include "sim/os/process/host/host_view.h"
 #include "sim/programs/records/values.h"
 
 namespace seedbed::programs {

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "sim/core/time.h"
-#include "sim/guest/call_log.h"
+#include "sim/os/supervisor/call_log.h"
 
 namespace seedbed::programs {
 

@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "sim/fault/program_faults.h"
-#include "sim/guest/net/packet.h"
+#include "sim/os/supervisor/net/packet.h"
 
 namespace seedbed::programs {
 

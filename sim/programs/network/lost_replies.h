@@ -10,7 +10,7 @@
 #include <utility>
 
 #include "sim/fault/program_faults.h"
-#include "sim/guest/net/packet.h"
+#include "sim/os/supervisor/net/packet.h"
 
 namespace seedbed::programs {
 

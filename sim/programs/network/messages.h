@@ -2,7 +2,7 @@
 // message has no addresses: those follow from its sender and receiver.
 #pragma once
 
-#include "sim/guest/net/packet.h"
+#include "sim/os/supervisor/net/packet.h"
 #include "sim/programs/network/datagram.pb.h"
 #include "sim/world/connection.pb.h"
 

@@ -16,8 +16,8 @@
 #include <vector>
 
 #include "sim/core/wait.h"
-#include "sim/guest/guest.h"
-#include "sim/guest/net/stack.h"
+#include "sim/os/supervisor/guest.h"
+#include "sim/os/supervisor/net/stack.h"
 #include "sim/programs/network/http_errors.h"
 #include "sim/programs/network/lost_replies.h"
 #include "sim/programs/network/orphaned_connections.h"

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "sim/core/event.h"
-#include "sim/guest/net/packet.h"
+#include "sim/os/supervisor/net/packet.h"
 
 namespace seedbed::programs {
 

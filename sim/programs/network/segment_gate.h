@@ -2,7 +2,7 @@
 // most one, for all its nodes.
 #pragma once
 
-#include "sim/guest/net/packet.h"
+#include "sim/os/supervisor/net/packet.h"
 #include "sim/world/env.h"
 
 namespace seedbed::programs {

@@ -5,11 +5,11 @@
 #include <utility>
 
 #include "sim/check/compat/stored_sentence.h"
-#include "sim/child/host_limits.h"
-#include "sim/child/inspection.h"
-#include "sim/child/stderr_summary.h"
-#include "sim/guest/deadlock.h"
-#include "sim/guest/work/untimed_work.h"
+#include "sim/os/process/host_limits.h"
+#include "sim/os/process/inspection.h"
+#include "sim/os/process/stderr_summary.h"
+#include "sim/os/supervisor/deadlock.h"
+#include "sim/os/supervisor/work/untimed_work.h"
 #include "sim/run/roles/exec_names.h"
 #include "sim/run/roles/observations.h"
 

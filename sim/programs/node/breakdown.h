@@ -9,7 +9,7 @@
 #include <string>
 
 #include "sim/check/payload.h"
-#include "sim/child/child.h"
+#include "sim/os/process/child.h"
 #include "sim/world/env.h"
 
 namespace seedbed::programs {

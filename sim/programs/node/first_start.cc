@@ -6,7 +6,7 @@
 #include <optional>
 #include <set>
 
-#include "sim/guest/data/data_directory.h"
+#include "sim/os/supervisor/data/data_directory.h"
 #include "sim/programs/disk/file_system.h"
 #include "sim/programs/network/datagram.pb.h"
 #include "sim/programs/node/container/health_check.h"

@@ -10,8 +10,8 @@
 #include <string>
 
 #include "sim/fault/function_faults.h"
-#include "sim/guest/guest.h"
-#include "sim/guest/stalls/function_port.h"
+#include "sim/os/supervisor/guest.h"
+#include "sim/os/supervisor/stalls/function_port.h"
 #include "sim/programs/node/pacer.h"
 
 namespace seedbed::programs {

@@ -1,12 +1,12 @@
-// Inspector: carries out an Inspection (sim/child/inspection.h) in a run with real servers. From
+// Inspector: carries out an Inspection (sim/os/process/inspection.h) in a run with real servers. From
 // its moment on, no fault begins and the other clients stand still. The servers go on, so that the
 // command can ask them.
 #pragma once
 
 #include <map>
 
-#include "sim/child/inspection.h"
 #include "sim/core/scheduler.h"
+#include "sim/os/process/inspection.h"
 #include "sim/programs/node/breakdown.h"
 #include "sim/run/protocol.h"
 #include "sim/run/roles/run_hold.h"

@@ -17,10 +17,10 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/child/node_programs.h"
-#include "sim/child/program_rules.h"
-#include "sim/guest/command.h"
-#include "sim/guest/guest.h"
+#include "sim/os/process/node_programs.h"
+#include "sim/os/process/program_rules.h"
+#include "sim/os/supervisor/command.h"
+#include "sim/os/supervisor/guest.h"
 #include "sim/programs/disk/node_disk.h"
 #include "sim/programs/network/node_network.h"
 #include "sim/programs/node/function_strikes.h"

@@ -6,8 +6,8 @@
 #include <cstdint>
 #include <optional>
 
-#include "sim/child/child.h"
-#include "sim/guest/data/file_system_type.h"
+#include "sim/os/process/child.h"
+#include "sim/os/supervisor/data/file_system_type.h"
 #include "sim/programs/node/breakdown.h"
 #include "sim/programs/supervision.pb.h"
 #include "sim/run/scenario.pb.h"

@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "sim/core/join.h"
-#include "sim/guest/file_tree.h"
+#include "sim/os/supervisor/file_tree.h"
 #include "sim/programs/network/addresses.h"
 #include "sim/programs/node/container/health_check.h"
 #include "sim/programs/node/container/stand_in.h"

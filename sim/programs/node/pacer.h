@@ -11,7 +11,7 @@
 #include <optional>
 
 #include "sim/core/wait.h"
-#include "sim/guest/guest.h"
+#include "sim/os/supervisor/guest.h"
 #include "sim/programs/node/world_port.h"
 
 namespace seedbed::programs {

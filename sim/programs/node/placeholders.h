@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-#include "sim/child/command.h"
+#include "sim/os/process/command.h"
 #include "sim/run/protocol.h"
 
 namespace seedbed::programs {

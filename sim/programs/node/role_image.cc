@@ -1,12 +1,12 @@
 #include "sim/programs/node/role_image.h"
 
-#include "sim/child/quoted_word.h"
 #include "sim/core/check.h"
 #include "sim/core/guard.h"
 #include "sim/core/join.h"
-#include "sim/guest/call_log.h"
-#include "sim/guest/file_tree.h"
-#include "sim/image/account.h"
+#include "sim/os/image/account.h"
+#include "sim/os/process/quoted_word.h"
+#include "sim/os/supervisor/call_log.h"
+#include "sim/os/supervisor/file_tree.h"
 #include "sim/programs/node/container/container_files.h"
 #include "sim/programs/node/machine.h"
 

@@ -5,8 +5,8 @@
 #include <memory>
 #include <string>
 
-#include "sim/guest/guest.h"
-#include "sim/image/image.h"
+#include "sim/os/image/image.h"
+#include "sim/os/supervisor/guest.h"
 #include "sim/programs/plan/program_plan.h"
 
 namespace seedbed::programs {

@@ -5,11 +5,11 @@
 #include <cstdio>
 #include <utility>
 
-#include "sim/child/host/program_inputs.h"
-#include "sim/child/real_deadline.h"
 #include "sim/core/guard.h"
 #include "sim/fault/catalogue.h"
 #include "sim/fault/program_faults.h"
+#include "sim/os/process/host/program_inputs.h"
+#include "sim/os/process/real_deadline.h"
 #include "sim/programs/node/inspector.h"
 #include "sim/programs/node/status_writer.h"
 #include "sim/programs/node/supervision.h"

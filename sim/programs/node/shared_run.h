@@ -9,9 +9,9 @@
 
 #include "sim/core/event.h"
 #include "sim/core/wait.h"
-#include "sim/guest/epoch.h"
-#include "sim/guest/guest.h"
-#include "sim/guest/run_state.h"
+#include "sim/os/supervisor/epoch.h"
+#include "sim/os/supervisor/guest.h"
+#include "sim/os/supervisor/run_state.h"
 #include "sim/programs/channels/late_looks.h"
 #include "sim/programs/channels/latest_turns.h"
 #include "sim/programs/disk/shared_machine.h"

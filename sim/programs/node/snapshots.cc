@@ -5,7 +5,7 @@
 #include <string>
 
 #include "sim/core/sanitizers.h"
-#include "sim/guest/snapshot/snapshot.h"
+#include "sim/os/supervisor/snapshot/snapshot.h"
 #include "sim/run/branch/program_control.h"
 
 namespace seedbed::programs {

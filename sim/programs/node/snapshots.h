@@ -1,4 +1,4 @@
-// Connects a Brancher to the supervisor's snapshots (sim/guest/snapshot/snapshot.h).
+// Connects a Brancher to the supervisor's snapshots (sim/os/supervisor/snapshot/snapshot.h).
 #pragma once
 
 #include "sim/programs/supervision.pb.h"

@@ -9,7 +9,7 @@
 #include <optional>
 #include <utility>
 
-#include "sim/child/runtimes.h"
+#include "sim/os/process/runtimes.h"
 #include "sim/programs/channels/turns.h"
 #include "sim/programs/node/final_turns.h"
 #include "sim/programs/node/first_start.h"

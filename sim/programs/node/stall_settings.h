@@ -5,7 +5,7 @@
 #include <optional>
 
 #include "sim/core/choice.h"
-#include "sim/guest/stalls/stall_plan.h"
+#include "sim/os/supervisor/stalls/stall_plan.h"
 #include "sim/programs/supervision.pb.h"
 #include "sim/run/protocol.h"
 

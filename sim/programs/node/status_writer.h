@@ -4,7 +4,7 @@
 
 #include <memory>
 
-#include "sim/child/host/run_status.h"
+#include "sim/os/process/host/run_status.h"
 #include "sim/programs/node/shared_run.h"
 
 namespace seedbed::programs {

@@ -2,13 +2,13 @@
 
 #include <fmt/format.h>
 
-#include "sim/child/host/closed_environment.h"
-#include "sim/child/host/host_view.h"
-#include "sim/child/host/program_inputs.h"
-#include "sim/child/host/project.h"
 #include "sim/core/guard.h"
-#include "sim/guest/file_tree.h"
-#include "sim/guest/strace/strace.h"
+#include "sim/os/process/host/closed_environment.h"
+#include "sim/os/process/host/host_view.h"
+#include "sim/os/process/host/program_inputs.h"
+#include "sim/os/process/host/project.h"
+#include "sim/os/supervisor/file_tree.h"
+#include "sim/os/supervisor/strace/strace.h"
 #include "sim/programs/node/stall_settings.h"
 #include "sim/programs/node/world_port.h"
 #include "sim/programs/plan/rules_of.h"

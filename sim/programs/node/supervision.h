@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
-#include "sim/child/host/closed_environment.h"
-#include "sim/guest/guest.h"
-#include "sim/guest/run_state.h"
+#include "sim/os/process/host/closed_environment.h"
+#include "sim/os/supervisor/guest.h"
+#include "sim/os/supervisor/run_state.h"
 #include "sim/programs/supervision.pb.h"
 #include "sim/run/protocol.h"
 

@@ -11,7 +11,7 @@
 
 #include "sim/core/event.h"
 #include "sim/core/time.h"
-#include "sim/guest/stalls/aimed_stall.h"
+#include "sim/os/supervisor/stalls/aimed_stall.h"
 
 namespace seedbed::programs {
 

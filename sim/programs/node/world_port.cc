@@ -5,12 +5,12 @@
 #include <algorithm>
 #include <cstdlib>
 
-#include "sim/child/host/program_inputs.h"
-#include "sim/child/runtimes.h"
 #include "sim/core/hash.h"
 #include "sim/core/stall_event.h"
-#include "sim/guest/file_tree.h"
-#include "sim/guest/strace/strace.h"
+#include "sim/os/process/host/program_inputs.h"
+#include "sim/os/process/runtimes.h"
+#include "sim/os/supervisor/file_tree.h"
+#include "sim/os/supervisor/strace/strace.h"
 #include "sim/programs/node/thread_hold.h"
 #include "sim/run/evidence/probe_codec.h"
 #include "sim/run/roles/observations.h"

@@ -11,7 +11,7 @@
 #include <utility>
 #include <vector>
 
-#include "sim/guest/port.h"
+#include "sim/os/supervisor/port.h"
 #include "sim/programs/channels/latest_turns.h"
 #include "sim/world/env.h"
 

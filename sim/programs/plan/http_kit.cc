@@ -8,9 +8,9 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/child/quoted_word.h"
 #include "sim/core/check.h"
 #include "sim/core/join.h"
+#include "sim/os/process/quoted_word.h"
 #include "sim/run/suggest.h"
 
 namespace seedbed::programs {

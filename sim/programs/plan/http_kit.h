@@ -2,7 +2,7 @@
 // nodes/python/http_kit has the clients' program, and docs/reference/http.md the notation.
 #pragma once
 
-#include "sim/child/program_rules.h"
+#include "sim/os/process/program_rules.h"
 #include "sim/programs/plan/options.pb.h"
 #include "sim/run/scenario.pb.h"
 

@@ -20,7 +20,7 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/image/image_name.h"
+#include "sim/os/image/image_name.h"
 #include "sim/run/roles/program_roles.h"
 #include "sim/run/scenario.h"
 
@@ -79,7 +79,7 @@ struct FilesPlan {
   std::vector<CopyPlan> copies;
   std::string build_context;
   std::vector<std::string> ignored_in_context;
-  std::string built_files;  // see sim/child/host/built_files.h; may be empty
+  std::string built_files;  // see sim/os/process/host/built_files.h; may be empty
 };
 
 // What Docker would do for the nodes of a role, beyond the rules of any service (node/container/).

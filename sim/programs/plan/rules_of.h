@@ -1,7 +1,7 @@
 // The rules that a scenario names.
 #pragma once
 
-#include "sim/child/program_rules.h"
+#include "sim/os/process/program_rules.h"
 #include "sim/programs/supervision.pb.h"
 
 namespace seedbed::programs {

@@ -9,10 +9,10 @@
 #include <span>
 #include <vector>
 
-#include "sim/child/stderr_summary.h"
 #include "sim/core/check.h"
 #include "sim/core/guard.h"
 #include "sim/core/strings.h"
+#include "sim/os/process/stderr_summary.h"
 
 namespace seedbed::programs {
 namespace {

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "sim/child/host/program_inputs.h"
-#include "sim/guest/coverage/block_watcher.h"
+#include "sim/os/process/host/program_inputs.h"
+#include "sim/os/supervisor/coverage/block_watcher.h"
 
 namespace seedbed::programs {
 

@@ -2,13 +2,13 @@
 
 #include <utility>
 
-#include "sim/child/host/host_view.h"
-#include "sim/child/inspection.h"
-#include "sim/child/native/write_guard.h"
 #include "sim/core/guard.h"
-#include "sim/guest/cache.h"
-#include "sim/guest/run_state.h"
-#include "sim/guest/trace/launch.h"
+#include "sim/os/process/host/host_view.h"
+#include "sim/os/process/inspection.h"
+#include "sim/os/process/native/write_guard.h"
+#include "sim/os/supervisor/cache.h"
+#include "sim/os/supervisor/run_state.h"
+#include "sim/os/supervisor/trace/launch.h"
 #include "sim/programs/aside/aside.h"
 #include "sim/programs/node/supervision.h"
 #include "sim/programs/runner/child_runner.h"

@@ -3,7 +3,7 @@
 //
 //   cooperative   its first message has a field `sim`, and it ends each step with `done`
 //   supervised    at once: the program runs beside the world, in virtual time
-//   unmodified    all its threads sleep (sim/child/threads.h)
+//   unmodified    all its threads sleep (sim/os/process/threads.h)
 //   real time     at once: virtual time keeps pace with real time
 //
 //   std::unique_ptr<ProgramRunner> runner = start_runner(env, options);
@@ -21,8 +21,8 @@
 #include <string>
 #include <vector>
 
-#include "sim/child/child.h"
 #include "sim/core/ids.h"
+#include "sim/os/process/child.h"
 #include "sim/programs/channels/messages.h"
 #include "sim/programs/supervision.pb.h"
 
@@ -80,7 +80,7 @@ class ProgramRunner {
   virtual std::string take_records() = 0;
   // The process will not be reused for another incarnation.
   virtual void forbid_reuse() = 0;
-  // Stops the program for a debugger (sim/child/node_programs.h).
+  // Stops the program for a debugger (sim/os/process/node_programs.h).
   virtual std::vector<pid_t> freeze() = 0;
 };
 

@@ -5,10 +5,10 @@
 #include <algorithm>
 #include <utility>
 
-#include "sim/child/host/host_view.h"
-#include "sim/guest/cache.h"
-#include "sim/guest/file_tree.h"
-#include "sim/guest/run_state.h"
+#include "sim/os/process/host/host_view.h"
+#include "sim/os/supervisor/cache.h"
+#include "sim/os/supervisor/file_tree.h"
+#include "sim/os/supervisor/run_state.h"
 #include "sim/programs/node/stall_settings.h"
 #include "sim/programs/node/supervision.h"
 

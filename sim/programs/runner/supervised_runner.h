@@ -1,4 +1,4 @@
-// SupervisedRunner: one incarnation of a node's program under the supervisor (sim/guest).
+// SupervisedRunner: one incarnation of a node's program under the supervisor (sim/os/supervisor).
 //
 // A program that does not cooperate runs beside the world: step() only queues its input, and
 // advance() runs it whenever it has input or a timer is due. A cooperative program runs in steps
@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/guest/guest.h"
+#include "sim/os/supervisor/guest.h"
 #include "sim/programs/node/pacer.h"
 #include "sim/programs/node/world_port.h"
 #include "sim/programs/runner/runner.h"

@@ -20,7 +20,7 @@ struct ExportedPacket {
   uint8_t traffic_class = 0;
   std::string bytes;
 
-  // The rest is for TCP, and means what it does in sim/guest/net/packet.h.
+  // The rest is for TCP, and means what it does in sim/os/supervisor/net/packet.h.
   uint64_t connection = 0;
   bool from_opener = false;
   uint32_t acceptance = 0;

@@ -1,5 +1,5 @@
 // RunHold: a view by which the programs of a run keep it going: for an inspection of a node
-// (sim/child/inspection.h), or for state that is late. Only a run with real servers has one.
+// (sim/os/process/inspection.h), or for state that is late. Only a run with real servers has one.
 #pragma once
 
 #include <functional>

@@ -7,7 +7,7 @@
 
 #include <memory>
 
-#include "sim/child/host/program_inputs.h"
+#include "sim/os/process/host/program_inputs.h"
 #include "sim/run/scenario.h"
 
 namespace seedbed {

@@ -21,8 +21,8 @@
 
 #include "protocols/servers/spec.h"
 #include "sim/core/guard.h"
-#include "sim/guest/file_tree.h"
-#include "sim/guest/guest.h"
+#include "sim/os/supervisor/file_tree.h"
+#include "sim/os/supervisor/guest.h"
 #include "sim/run/run.h"
 
 // The linker sends the supervisor's calls here. With a clock that stands still and no timer, it

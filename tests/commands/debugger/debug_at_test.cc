@@ -5,7 +5,7 @@
 #include <sstream>
 #include <string>
 
-#include "sim/guest/guest.h"
+#include "sim/os/supervisor/guest.h"
 #include "tests/places/places.h"
 #include "tests/shell/shell.h"
 

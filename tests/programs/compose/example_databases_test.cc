@@ -1,4 +1,4 @@
-#include "sim/compose/example_databases.h"
+#include "sim/programs/compose/example_databases.h"
 
 #include <gtest/gtest.h>
 

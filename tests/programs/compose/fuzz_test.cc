@@ -8,14 +8,14 @@
 #include <vector>
 
 #include "protocols/servers/spec.h"
-#include "sim/child/command.h"
-#include "sim/compose/command_words.h"
-#include "sim/compose/project.h"
-#include "sim/compose/scenario_text.h"
-#include "sim/compose/translation.h"
 #include "sim/core/check.h"
 #include "sim/core/hash.h"
 #include "sim/driver/load/readers.h"
+#include "sim/os/process/command.h"
+#include "sim/programs/compose/command_words.h"
+#include "sim/programs/compose/project.h"
+#include "sim/programs/compose/scenario_text.h"
+#include "sim/programs/compose/translation.h"
 
 namespace seedbed::compose_file {
 namespace {

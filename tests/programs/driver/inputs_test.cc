@@ -11,7 +11,7 @@
 #include "sim/driver/test/test_plan.h"
 #include "sim/explore/child.h"
 #include "sim/explore/reproducer/replay/byte_comparison.h"
-#include "sim/guest/guest.h"
+#include "sim/os/supervisor/guest.h"
 #include "tests/shell/shell.h"
 
 namespace seedbed {

@@ -1,12 +1,12 @@
-#include "sim/examples/comparison.h"
+#include "sim/programs/requests/comparison.h"
 
 #include <gtest/gtest.h>
 
 #include <string>
 #include <vector>
 
-#include "sim/examples/calls.h"
-#include "sim/examples/records.h"
+#include "sim/programs/requests/calls.h"
+#include "sim/programs/requests/records.h"
 #include "tests/programs/examples/made_requests.h"
 
 namespace seedbed::examples {

@@ -1,4 +1,4 @@
-#include "sim/examples/links.h"
+#include "sim/programs/requests/links.h"
 
 #include <gtest/gtest.h>
 
@@ -7,8 +7,8 @@
 
 #include "sim/core/hash.h"
 #include "sim/core/random.h"
-#include "sim/examples/files/headers.h"
-#include "sim/examples/search/visit.h"
+#include "sim/programs/requests/files/headers.h"
+#include "sim/programs/requests/search/visit.h"
 #include "tests/programs/examples/made_requests.h"
 
 namespace seedbed::examples {

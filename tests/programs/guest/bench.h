@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "sim/guest/file_tree.h"
-#include "sim/guest/guest.h"
+#include "sim/os/supervisor/file_tree.h"
+#include "sim/os/supervisor/guest.h"
 #include "tests/shell/shell.h"
 
 namespace seedbed::guest {

@@ -1,4 +1,4 @@
-#include "sim/guest/code/call_stack.h"
+#include "sim/os/supervisor/code/call_stack.h"
 
 #include <fmt/format.h>
 #include <sys/ptrace.h>
@@ -8,10 +8,10 @@
 #include <set>
 
 #include "sim/core/fiber.h"
-#include "sim/guest/code/code_table.h"
-#include "sim/guest/code/debug_information.h"
-#include "sim/guest/code/demangle.h"
-#include "sim/guest/code/listings.h"
+#include "sim/os/supervisor/code/code_table.h"
+#include "sim/os/supervisor/code/debug_information.h"
+#include "sim/os/supervisor/code/demangle.h"
+#include "sim/os/supervisor/code/listings.h"
 #include "tests/programs/guest/code_files.h"
 
 namespace seedbed::guest {

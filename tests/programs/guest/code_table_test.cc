@@ -1,4 +1,4 @@
-#include "sim/guest/code/code_table.h"
+#include "sim/os/supervisor/code/code_table.h"
 
 #include <fmt/format.h>
 
@@ -6,11 +6,11 @@
 #include <sstream>
 
 #include "sim/core/hash.h"
-#include "sim/guest/code/elf_file.h"
-#include "sim/guest/code/listings.h"
-#include "sim/guest/code/places.h"
-#include "sim/guest/code/symbols.h"
-#include "sim/guest/code/table_store.h"
+#include "sim/os/supervisor/code/elf_file.h"
+#include "sim/os/supervisor/code/listings.h"
+#include "sim/os/supervisor/code/places.h"
+#include "sim/os/supervisor/code/symbols.h"
+#include "sim/os/supervisor/code/table_store.h"
 #include "tests/places/places.h"
 #include "tests/programs/guest/code_files.h"
 

@@ -1,11 +1,11 @@
 // A node's private view of the host's files.
-#include "sim/guest/file_tree.h"
+#include "sim/os/supervisor/file_tree.h"
 
 #include <gtest/gtest.h>
 
 #include <filesystem>
 
-#include "sim/guest/trace/ticker.h"
+#include "sim/os/supervisor/trace/ticker.h"
 #include "tests/shell/shell.h"
 
 namespace seedbed::guest {

@@ -1,4 +1,4 @@
-#include "sim/guest/trace/memory_map.h"
+#include "sim/os/supervisor/trace/memory_map.h"
 
 #include <gtest/gtest.h>
 #include <sys/mman.h>
@@ -10,8 +10,8 @@
 #include <string>
 #include <vector>
 
-#include "sim/guest/trace/code_mappings.h"
-#include "sim/guest/trace/vdso.h"
+#include "sim/os/supervisor/trace/code_mappings.h"
+#include "sim/os/supervisor/trace/vdso.h"
 
 namespace seedbed::guest {
 namespace {

@@ -10,7 +10,7 @@
 #include <filesystem>
 #include <fstream>
 
-#include "sim/guest/net/stack.h"
+#include "sim/os/supervisor/net/stack.h"
 #include "tests/places/places.h"
 #include "tests/programs/guest/bench.h"
 

@@ -1,4 +1,4 @@
-#include "sim/guest/spin/spin_state.h"
+#include "sim/os/supervisor/spin/spin_state.h"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // The tables of system calls, and the page docs/reference/syscalls.md that lists them.
-#include "sim/guest/calls/table.h"
+#include "sim/os/supervisor/calls/table.h"
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>
@@ -10,9 +10,9 @@
 #include <string>
 #include <string_view>
 
-#include "sim/guest/catalogue/catalogue.h"
-#include "sim/guest/trace/arch.h"
-#include "sim/guest/trace/filter.h"
+#include "sim/os/supervisor/catalogue/catalogue.h"
+#include "sim/os/supervisor/trace/arch.h"
+#include "sim/os/supervisor/trace/filter.h"
 #include "tests/golden.h"
 
 namespace seedbed::guest {

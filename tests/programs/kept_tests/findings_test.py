@@ -18,8 +18,8 @@ ROOT = pathlib.Path(__file__).resolve().parents[3]
 PASS, FOUND, REFUSED, INCOMPLETE = 0, 1, 4, 7
 # The code that words how a run of programs has ended.
 WORDING = (
-    "sim/check/compat/stored_sentence.cc sim/child/child.cc sim/child/memory_limit.cc "
-    "sim/child/usage_clock.cc sim/guest/deadlock.h sim/guest/resource_limits.cc "
+    "sim/check/compat/stored_sentence.cc sim/os/process/child.cc sim/os/process/memory_limit.cc "
+    "sim/os/process/usage_clock.cc sim/os/supervisor/deadlock.h sim/os/supervisor/resource_limits.cc "
     "sim/programs/checks/assertions.cc sim/programs/checks/program_runs.cc "
     "sim/programs/checks/users_checks.cc sim/programs/disk/loss_log.cc sim/programs/node/*.cc "
     "sim/run/gaps/gaps.cc sim/run/verdict.cc sim/explore/campaign/missing.cc "

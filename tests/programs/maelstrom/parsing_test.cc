@@ -1,8 +1,8 @@
 #include <gtest/gtest.h>
 
 #include "protocols/maelstrom/body.h"
-#include "sim/child/command.h"
 #include "sim/core/hash.h"
+#include "sim/os/process/command.h"
 #include "sim/programs/channels/messages.h"
 
 namespace seedbed::maelstrom {

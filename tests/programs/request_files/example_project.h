@@ -14,7 +14,7 @@
 #include "protocols/servers/spec.h"
 #include "sim/core/check.h"
 #include "sim/driver/load/loader.h"
-#include "sim/examples/example_scenario.h"
+#include "sim/programs/requests/example_scenario.h"
 
 namespace seedbed::examples {
 

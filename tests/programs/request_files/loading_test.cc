@@ -2,9 +2,9 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
-#include "sim/child/secrets/gate.h"
-#include "sim/child/secrets/secrets.h"
 #include "sim/core/join.h"
+#include "sim/os/secrets/gate.h"
+#include "sim/os/secrets/secrets.h"
 #include "tests/programs/request_files/example_project.h"
 
 namespace seedbed::examples {

@@ -4,8 +4,8 @@
 
 #include "sim/core/hash.h"
 #include "sim/driver/load/named_programs.h"
-#include "sim/examples/files/recording.h"
-#include "sim/examples/http_stream.h"
+#include "sim/programs/requests/files/recording.h"
+#include "sim/programs/requests/http_stream.h"
 #include "tests/programs/request_files/example_project.h"
 
 namespace seedbed::examples {

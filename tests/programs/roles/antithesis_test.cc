@@ -1,7 +1,7 @@
 // Programs that use the SDKs of Antithesis, which the tests install from their registries.
 #include <string>
 
-#include "sim/guest/guest.h"
+#include "sim/os/supervisor/guest.h"
 #include "tests/places/places.h"
 #include "tests/programs/roles/project.h"
 

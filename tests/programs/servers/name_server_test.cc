@@ -1,5 +1,5 @@
 // The messages of the name server. tests/programs/guest has real resolvers ask it.
-#include "sim/guest/net/name_server.h"
+#include "sim/os/supervisor/net/name_server.h"
 
 #include <gtest/gtest.h>
 

@@ -8,7 +8,7 @@
 #include <map>
 
 #include "sim/core/hash.h"
-#include "sim/guest/net/socket.h"
+#include "sim/os/supervisor/net/socket.h"
 #include "sim/programs/network/node_network.h"
 #include "sim/programs/network/words.h"
 #include "sim/world/socket_owner.h"

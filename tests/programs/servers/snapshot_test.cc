@@ -1,5 +1,5 @@
 // A branch from a snapshot of programs is the run that its script replays from the start.
-#include "sim/guest/snapshot/snapshot.h"
+#include "sim/os/supervisor/snapshot/snapshot.h"
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>
@@ -15,15 +15,15 @@
 #include <set>
 
 #include "protocols/servers/spec.h"
-#include "sim/child/forked.h"
-#include "sim/child/native/start.h"
-#include "sim/child/process_tree.h"
 #include "sim/core/asides.h"
 #include "sim/core/hash.h"
 #include "sim/core/sanitizers.h"
 #include "sim/explore/explorers/shared_start.h"
-#include "sim/guest/guest.h"
-#include "sim/guest/kernel.h"
+#include "sim/os/process/forked.h"
+#include "sim/os/process/native/start.h"
+#include "sim/os/process/process_tree.h"
+#include "sim/os/supervisor/guest.h"
+#include "sim/os/supervisor/kernel.h"
 #include "sim/run/branch/brancher.h"
 #include "sim/run/branch/variant_runner.h"
 #include "sim/run/simulation.h"

@@ -9,11 +9,11 @@
 #include <string>
 
 #include "protocols/servers/spec.h"
-#include "sim/child/native/start.h"
 #include "sim/core/sanitizers.h"
 #include "sim/core/stall_event.h"
-#include "sim/guest/guest.h"
-#include "sim/guest/snapshot/snapshot.h"
+#include "sim/os/process/native/start.h"
+#include "sim/os/supervisor/guest.h"
+#include "sim/os/supervisor/snapshot/snapshot.h"
 #include "sim/run/branch/brancher.h"
 #include "sim/run/simulation.h"
 #include "tests/places/places.h"

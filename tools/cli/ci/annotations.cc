@@ -6,8 +6,8 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/child/secrets/secrets.h"
 #include "sim/history/printable.h"
+#include "sim/os/secrets/secrets.h"
 
 namespace seedbed {
 namespace {

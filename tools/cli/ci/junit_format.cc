@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "sim/child/secrets/secrets.h"
 #include "sim/history/formats/utf8.h"
+#include "sim/os/secrets/secrets.h"
 
 namespace seedbed {
 namespace {

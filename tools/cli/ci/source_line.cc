@@ -9,7 +9,7 @@
 #include <system_error>
 #include <vector>
 
-#include "sim/child/command.h"
+#include "sim/os/process/command.h"
 #include "sim/run/roles/program_roles.h"
 #include "tools/cli/ci/paths.h"
 

@@ -11,13 +11,13 @@
 #include <string_view>
 #include <utility>
 
-#include "sim/child/temporary_root.h"
 #include "sim/core/arena/arena.h"
 #include "sim/core/crash/last_words.h"
 #include "sim/core/guard.h"
 #include "sim/core/host/out_of_memory.h"
 #include "sim/core/sanitizers.h"
 #include "sim/driver/files/output_file.h"
+#include "sim/os/process/temporary_root.h"
 #include "tools/cli/common/json.h"
 #include "tools/cli/common/safe_output.h"
 #include "tools/cli/common/selection.h"

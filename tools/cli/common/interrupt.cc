@@ -7,10 +7,10 @@
 #include <ctime>
 #include <utility>
 
-#include "sim/child/temporary_root.h"
 #include "sim/core/arena/arena.h"
 #include "sim/core/guard.h"
 #include "sim/driver/files/output_file.h"
+#include "sim/os/process/temporary_root.h"
 
 namespace seedbed {
 namespace {

@@ -2,8 +2,8 @@
 
 #include <fmt/format.h>
 
-#include "sim/child/secrets/secrets.h"
 #include "sim/driver/replay/reproduction.h"
+#include "sim/os/secrets/secrets.h"
 
 namespace seedbed {
 namespace {

@@ -4,8 +4,8 @@
 
 #include <filesystem>
 
-#include "sim/child/secrets/secrets.h"
 #include "sim/explore/record.h"
+#include "sim/os/secrets/secrets.h"
 #include "sim/report/event_log.h"
 #include "sim/report/page/document.h"
 #include "sim/report/page/run_page.h"

@@ -10,8 +10,8 @@
 #include <string>
 #include <string_view>
 
-#include "sim/child/stderr_tap.h"
 #include "sim/driver/files/output_file.h"
+#include "sim/os/process/stderr_tap.h"
 #include "sim/run/scenario.h"
 #include "sim/run/script.pb.h"
 #include "sim/run/verdict.h"

@@ -10,9 +10,9 @@
 #include <string_view>
 
 #include "sim/check/counterexample/counterexample.h"
-#include "sim/child/host/run_status.h"
 #include "sim/driver/driver_context.h"
 #include "sim/explore/campaign/campaign.h"
+#include "sim/os/process/host/run_status.h"
 #include "tools/cli/common/terminal.h"
 
 namespace seedbed {

@@ -8,10 +8,10 @@
 #include <new>
 #include <utility>
 
-#include "sim/child/secrets/secrets.h"
 #include "sim/core/arena/arena.h"
 #include "sim/driver/files/output_file.h"
 #include "sim/history/printable.h"
+#include "sim/os/secrets/secrets.h"
 
 namespace seedbed {
 namespace {

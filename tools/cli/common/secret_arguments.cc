@@ -2,8 +2,8 @@
 
 #include <fmt/format.h>
 
-#include "sim/child/secrets/argument_secrets.h"
-#include "sim/child/secrets/secrets.h"
+#include "sim/os/secrets/argument_secrets.h"
+#include "sim/os/secrets/secrets.h"
 
 namespace seedbed {
 

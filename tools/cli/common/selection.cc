@@ -4,9 +4,9 @@
 
 #include <utility>
 
-#include "sim/child/command.h"
-#include "sim/child/secrets/secrets.h"
 #include "sim/driver/load/program_files.h"
+#include "sim/os/process/command.h"
+#include "sim/os/secrets/secrets.h"
 #include "tools/cli/common/secret_arguments.h"
 #include "tools/cli/common/verb.h"
 

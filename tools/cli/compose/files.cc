@@ -2,8 +2,8 @@
 
 #include <fmt/format.h>
 
-#include "sim/compose/project.h"
 #include "sim/driver/load/compose_files.h"
+#include "sim/programs/compose/project.h"
 #include "tools/cli/common/json.h"
 #include "tools/cli/common/safe_output.h"
 

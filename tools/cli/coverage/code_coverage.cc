@@ -8,7 +8,7 @@
 
 #include "sim/core/check.h"
 #include "sim/driver/files/output_file.h"
-#include "sim/guest/coverage/lcov.h"
+#include "sim/os/supervisor/coverage/lcov.h"
 #include "sim/report/text.h"
 #include "sim/run/plan/subject.h"
 #include "tools/cli/ci/report_files.h"

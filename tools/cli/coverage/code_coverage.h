@@ -13,8 +13,8 @@
 #include <string>
 #include <vector>
 
-#include "sim/child/host/program_inputs.h"
-#include "sim/guest/coverage/binary_coverage.h"
+#include "sim/os/process/host/program_inputs.h"
+#include "sim/os/supervisor/coverage/binary_coverage.h"
 #include "sim/run/scenario.h"
 #include "tools/cli/common/json.h"
 #include "tools/cli/coverage/arguments.h"

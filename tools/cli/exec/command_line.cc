@@ -5,10 +5,10 @@
 
 #include <fstream>
 
-#include "sim/child/secrets/secret_rules.h"
-#include "sim/child/secrets/secrets.h"
 #include "sim/driver/files/shell_words.h"
 #include "sim/driver/flaky/go_test_binary.h"
+#include "sim/os/secrets/secret_rules.h"
+#include "sim/os/secrets/secrets.h"
 
 namespace seedbed {
 namespace {

@@ -10,9 +10,6 @@
 #include <cstring>
 #include <filesystem>
 
-#include "sim/child/command.h"
-#include "sim/child/quoted_word.h"
-#include "sim/child/secrets/secrets.h"
 #include "sim/core/check.h"
 #include "sim/driver/files/output_file.h"
 #include "sim/driver/files/reproducer_files.h"
@@ -21,6 +18,9 @@
 #include "sim/driver/load/loader.h"
 #include "sim/driver/load/named_programs.h"
 #include "sim/driver/load/named_secrets.h"
+#include "sim/os/process/command.h"
+#include "sim/os/process/quoted_word.h"
+#include "sim/os/secrets/secrets.h"
 #include "sim/programs/plan/options.pb.h"
 #include "sim/programs/plan/program_plan.h"
 #include "tools/cli/common/arguments.h"

@@ -7,12 +7,12 @@
 #include <thread>
 #include <utility>
 
-#include "sim/child/secrets/gate.h"
 #include "sim/core/check.h"
 #include "sim/driver/files/output_file.h"
 #include "sim/driver/load/program_files.h"
 #include "sim/explore/campaign/merge.h"
 #include "sim/explore/explorers/function_trials.h"
+#include "sim/os/secrets/gate.h"
 #include "sim/run/plan/clients_only.h"
 #include "sim/run/plan/subject.h"
 #include "tools/cli/common/verb.h"

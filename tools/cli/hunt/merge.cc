@@ -10,7 +10,6 @@
 #include <system_error>
 #include <utility>
 
-#include "sim/child/secrets/secrets.h"
 #include "sim/core/check.h"
 #include "sim/core/join.h"
 #include "sim/driver/examples/trials.h"
@@ -19,6 +18,7 @@
 #include "sim/explore/controls/calm_run.h"
 #include "sim/explore/reproducer/replay/recorded_rules.h"
 #include "sim/explore/stored_scenario.h"
+#include "sim/os/secrets/secrets.h"
 #include "sim/report/text.h"
 #include "sim/run/gaps/gaps.h"
 #include "sim/run/plan/clients_only.h"

@@ -12,10 +12,10 @@
 #include <stdexcept>
 #include <system_error>
 
-#include "sim/child/secrets/secrets.h"
 #include "sim/core/check.h"
 #include "sim/driver/examples/trials.h"
 #include "sim/explore/campaign/ledger.h"
+#include "sim/os/secrets/secrets.h"
 #include "sim/report/text.h"
 #include "sim/run/plan/subject.h"
 #include "sim/run/roles/program_roles.h"

@@ -13,7 +13,7 @@
 #include "sim/explore/expectation.h"
 #include "sim/explore/explorers/explorer.h"
 #include "sim/fault/catalogue.h"
-#include "sim/guest/guest.h"
+#include "sim/os/supervisor/guest.h"
 #include "sim/report/sections.h"
 #include "sim/report/text.h"
 #include "sim/run/defaults.h"

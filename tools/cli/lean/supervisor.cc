@@ -1,16 +1,16 @@
-// Stand-ins for sim/guest, sim/image and sim/programs/plan. No protocol of a lean
+// Stand-ins for sim/os/supervisor, sim/os/image and sim/programs/plan. No protocol of a lean
 // program runs programs. The functions that every scenario reaches answer as they do for a scenario
 // without programs. The others throw.
-#include "sim/guest/catalogue/catalogue.h"
-#include "sim/guest/environment.h"
-#include "sim/guest/file_tree.h"
-#include "sim/guest/guest.h"
-#include "sim/guest/run_inputs.h"
-#include "sim/guest/run_state.h"
-#include "sim/guest/trace/launch.h"
-#include "sim/image/account.h"
-#include "sim/image/image.h"
-#include "sim/image/store.h"
+#include "sim/os/image/account.h"
+#include "sim/os/image/image.h"
+#include "sim/os/image/store.h"
+#include "sim/os/supervisor/catalogue/catalogue.h"
+#include "sim/os/supervisor/environment.h"
+#include "sim/os/supervisor/file_tree.h"
+#include "sim/os/supervisor/guest.h"
+#include "sim/os/supervisor/run_inputs.h"
+#include "sim/os/supervisor/run_state.h"
+#include "sim/os/supervisor/trace/launch.h"
 #include "sim/programs/plan/program_plan.h"
 #include "tools/cli/common/partial_program.h"
 

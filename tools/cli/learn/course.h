@@ -8,8 +8,8 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/child/forked.h"
 #include "sim/learn/learn.pb.h"
+#include "sim/os/process/forked.h"
 #include "tools/cli/common/context.h"
 
 namespace seedbed::learn {

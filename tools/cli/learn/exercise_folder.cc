@@ -6,8 +6,8 @@
 #include <functional>
 #include <set>
 
-#include "sim/child/command.h"
 #include "sim/learn/part_runs.h"
+#include "sim/os/process/command.h"
 #include "tools/cli/learn/excerpt.h"
 #include "tools/cli/learn/spellings.h"
 

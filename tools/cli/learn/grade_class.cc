@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "sim/driver/files/output_file.h"
-#include "sim/guest/guest.h"
 #include "sim/history/printable.h"
+#include "sim/os/supervisor/guest.h"
 #include "sim/report/text.h"
 #include "tools/cli/common/interrupt.h"
 #include "tools/cli/learn/grade_formats.h"

@@ -6,13 +6,13 @@
 #include <cstdlib>
 #include <utility>
 
-#include "sim/child/child.h"
-#include "sim/child/command.h"
-#include "sim/child/native/private_project.h"
-#include "sim/child/native/tool_caches.h"
 #include "sim/core/crash/last_words.h"
 #include "sim/driver/load/program_files.h"
 #include "sim/learn/part_runs.h"
+#include "sim/os/process/child.h"
+#include "sim/os/process/command.h"
+#include "sim/os/process/native/private_project.h"
+#include "sim/os/process/native/tool_caches.h"
 #include "tools/cli/common/selection.h"
 #include "tools/cli/learn/design.h"
 #include "tools/cli/learn/exercise_folder.h"

@@ -8,7 +8,7 @@
 #include <optional>
 #include <string>
 
-#include "sim/child/forked.h"
+#include "sim/os/process/forked.h"
 
 namespace seedbed::learn {
 

@@ -6,8 +6,8 @@
 #include <cmath>
 #include <vector>
 
-#include "sim/child/native/start.h"
 #include "sim/core/hash.h"
+#include "sim/os/process/native/start.h"
 #include "tools/cli/common/selection.h"
 #include "tools/cli/learn/students.h"
 

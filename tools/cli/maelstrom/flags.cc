@@ -261,7 +261,7 @@ harness::Settings parse_settings(const TestFlags& flags) {
   return settings;
 }
 
-// Quotes `word` for words_of() of sim/child/command.h.
+// Quotes `word` for words_of() of sim/os/process/command.h.
 std::string command_word(std::string_view word) {
   std::string quoted = "'";
   for (const char c : word) quoted += c == '\'' ? R"('"'"')" : std::string(1, c);

@@ -8,8 +8,8 @@
 #include <chrono>
 #include <ctime>
 
-#include "sim/child/secrets/secrets.h"
 #include "sim/driver/files/output_file.h"
+#include "sim/os/secrets/secrets.h"
 
 namespace seedbed::maelstrom {
 namespace {

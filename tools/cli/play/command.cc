@@ -5,7 +5,7 @@
 #include <cstdlib>
 #include <utility>
 
-#include "sim/child/native/start.h"
+#include "sim/os/process/native/start.h"
 #include "tools/cli/common/arguments.h"
 #include "tools/cli/common/interrupt.h"
 #include "tools/cli/common/page_file.h"

@@ -10,7 +10,6 @@
 #include <string>
 #include <vector>
 
-#include "sim/child/real_deadline.h"
 #include "sim/core/check.h"
 #include "sim/driver/examples/trials.h"
 #include "sim/driver/files/output_file.h"
@@ -18,6 +17,7 @@
 #include "sim/driver/load/named_programs.h"
 #include "sim/explore/explain/likelihood.h"
 #include "sim/explore/record.h"
+#include "sim/os/process/real_deadline.h"
 #include "sim/report/explain/account.h"
 #include "sim/report/sections.h"
 #include "sim/report/text.h"

@@ -8,9 +8,9 @@
 #include <optional>
 #include <string>
 
-#include "sim/child/stderr_tap.h"
-#include "sim/guest/run_state.h"
-#include "sim/guest/strace/strace.h"
+#include "sim/os/process/stderr_tap.h"
+#include "sim/os/supervisor/run_state.h"
+#include "sim/os/supervisor/strace/strace.h"
 #include "sim/run/scenario.h"
 
 namespace seedbed {

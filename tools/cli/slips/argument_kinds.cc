@@ -5,10 +5,10 @@
 #include <filesystem>
 #include <vector>
 
-#include "sim/compose/project.h"
 #include "sim/core/check.h"
 #include "sim/core/strings.h"
 #include "sim/driver/files/reproducer_files.h"
+#include "sim/programs/compose/project.h"
 #include "sim/run/script.h"
 #include "sim/run/suggest.h"
 #include "tools/cli/common/reproducers.h"

@@ -6,7 +6,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "sim/image/bundle_mark.h"
+#include "sim/os/image/bundle_mark.h"
 #include "sim/report/export/excerpt.h"
 #include "sim/report/text.h"
 #include "sim/run/recheck.h"

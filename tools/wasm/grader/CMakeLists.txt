@@ -13,8 +13,8 @@ endforeach()
 set(shrinker drawn_passes pinned_stalls recording script_edits shrink shrink_passes shrink_trial
   shrinker slow_passes small_run replay/failure_identity)
 list(TRANSFORM shrinker REPLACE .+ ${root}/sim/explore/reproducer/\\0.cc)
-set(others explore/twice child/command child/crash_lines child/node_programs child/runtimes
-  child/stderr_summary)
+set(others explore/twice os/process/command os/process/crash_lines os/process/node_programs
+  os/process/runtimes os/process/stderr_summary)
 list(TRANSFORM others REPLACE .+ ${root}/sim/\\0.cc)
 set(shared ${maelstrom} ${programs} ${shrinker} ${others})
 
@@ -22,8 +22,8 @@ seedbed_wasm_program(grader seedbed_answer grader.cc in_process.cc python_runner
   ../stand_ins.cc ${root}/tools/cli/lean/format_readers.cc ${shared})
 seedbed_combine(grader FILES ${shared} GROUPS protocols/ sim/programs/ sim/explore/)
 file(GLOB_RECURSE schemas CONFIGURE_DEPENDS
-  ${root}/protocols/maelstrom/*.proto ${root}/sim/programs/*.proto)
-seedbed_protobuf(grader ${schemas})
+  ${root}/protocols/maelstrom/*.proto ${root}/sim/programs/plan/*.proto)
+seedbed_protobuf(grader ${schemas} ${root}/sim/programs/supervision.proto)
 target_link_libraries(grader PRIVATE
   seedbed::learn seedbed::play seedbed::check_optional nlohmann_json::nlohmann_json)
 target_link_options(grader PRIVATE --js-library=${CMAKE_CURRENT_SOURCE_DIR}/imports.js)

@@ -2,9 +2,9 @@
 // This file takes the place of trial_pool.cc and worker_process.cc in sim/explore.
 #include <utility>
 
-#include "sim/child/process_tree.h"
 #include "sim/core/check.h"
 #include "sim/explore/reproducer/trial_pool.h"
+#include "sim/os/process/process_tree.h"
 
 namespace seedbed {
 namespace {

@@ -6,7 +6,7 @@ const SIGINT = 2;
 const QUESTIONS_PER_READING = 500;
 // A loop that waits for the clock must see it advance.
 const MS_PER_READING = 0.001;
-// As in sim/guest/epoch.h. A clock that a fault sets back must not become negative.
+// As in sim/os/supervisor/epoch.h. A clock that a fault sets back must not become negative.
 const START_MS = { wall_ms: Date.UTC(2024, 0, 1), now_ms: 1e9 };
 const PRIVATE_FOLDERS = ["work", "tmp"];
 const realNow = performance.now.bind(performance);

@@ -6,7 +6,7 @@
 
 #include "sim/core/check.h"
 #include "sim/core/strings.h"
-#include "sim/guest/run_state.h"
+#include "sim/os/supervisor/run_state.h"
 #include "sim/programs/runner/runner.h"
 #include "tools/wasm/grader/imports.h"
 

@@ -2,13 +2,13 @@
 // The functions that an exercise of the course reaches answer for a cooperative node whose bytes
 // are not logged. The others serve roles, their histories and checkers, shared objects and
 // debuggers, and refuse.
-#include "sim/child/host_limits.h"
-#include "sim/child/stderr_tap.h"
 #include "sim/core/check.h"
 #include "sim/explore/reproducer/replay/byte_comparison.h"
-#include "sim/guest/guest.h"
 #include "sim/history/formats/model_words.h"
 #include "sim/history/formats/service_words.h"
+#include "sim/os/process/host_limits.h"
+#include "sim/os/process/stderr_tap.h"
+#include "sim/os/supervisor/guest.h"
 #include "sim/programs/checks/checks.h"
 #include "sim/programs/disk/node_disk.h"
 #include "sim/programs/node/prepared_host.h"

@@ -8,8 +8,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "sim/child/usage_clock.h"
 #include "sim/driver/flaky/worker_json.h"
+#include "sim/os/process/usage_clock.h"
 #include "sim/report/text.h"
 
 namespace seedbed {

@@ -6,7 +6,6 @@
 #include <cctype>
 #include <utility>
 
-#include "sim/child/secrets/secrets.h"
 #include "sim/core/hash.h"
 #include "sim/core/join.h"
 #include "sim/driver/cycle.h"
@@ -16,9 +15,10 @@
 #include "sim/driver/flaky/worker_json.h"
 #include "sim/driver/outcome.h"
 #include "sim/explore/twice.h"
+#include "sim/os/secrets/secrets.h"
+#include "sim/programs/runners/command_words.h"
 #include "sim/run/branch/seed_runner.h"
 #include "sim/run/roles/exec_names.h"
-#include "sim/runners/command_words.h"
 
 namespace seedbed {
 namespace {

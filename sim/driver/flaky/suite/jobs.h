@@ -7,10 +7,10 @@
 #include <string>
 #include <utility>
 
-#include "sim/child/message_socket.h"
 #include "sim/driver/flaky/suite/suite_hunt.h"
 #include "sim/driver/flaky/suite/test_record.h"
 #include "sim/explore/campaign/shard.h"
+#include "sim/os/process/message_socket.h"
 
 namespace seedbed {
 

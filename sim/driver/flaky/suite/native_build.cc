@@ -5,12 +5,6 @@
 #include <algorithm>
 #include <tuple>
 
-#include "sim/child/host/built_files.h"
-#include "sim/child/host/project.h"
-#include "sim/child/host_limits.h"
-#include "sim/child/native/tool_caches.h"
-#include "sim/child/secrets/secrets.h"
-#include "sim/child/temporary_root.h"
 #include "sim/core/check.h"
 #include "sim/core/host/shortage.h"
 #include "sim/core/strings.h"
@@ -18,7 +12,13 @@
 #include "sim/driver/files/shell_words.h"
 #include "sim/driver/flaky/suite/tool_variables.h"
 #include "sim/driver/load/scenario_files.h"
-#include "sim/runners/plugins.h"
+#include "sim/os/process/host/built_files.h"
+#include "sim/os/process/host/project.h"
+#include "sim/os/process/host_limits.h"
+#include "sim/os/process/native/tool_caches.h"
+#include "sim/os/process/temporary_root.h"
+#include "sim/os/secrets/secrets.h"
+#include "sim/programs/runners/plugins.h"
 
 namespace seedbed {
 namespace {

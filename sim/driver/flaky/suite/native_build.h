@@ -13,9 +13,9 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/child/native/private_project.h"
-#include "sim/child/native/start.h"
-#include "sim/runners/suite_host.h"
+#include "sim/os/process/native/private_project.h"
+#include "sim/os/process/native/start.h"
+#include "sim/programs/runners/suite_host.h"
 
 namespace seedbed {
 
@@ -41,7 +41,7 @@ class NativeBuild {
   NativeResult run(const runners::CommandWords& tool);
   // It must not outlive this object.
   std::unique_ptr<runners::CallRecorder> make_recorder() const;
-  // A folder as in sim/child/host/built_files.h; empty if the steps have changed only outputs.
+  // A folder as in sim/os/process/host/built_files.h; empty if the steps have changed only outputs.
   std::string built_files() const;
 
  private:

@@ -5,12 +5,6 @@
 #include <algorithm>
 #include <set>
 
-#include "sim/child/command.h"
-#include "sim/child/host/built_files.h"
-#include "sim/child/host/project.h"
-#include "sim/child/quoted_word.h"
-#include "sim/child/secrets/secrets.h"
-#include "sim/child/temporary_root.h"
 #include "sim/core/check.h"
 #include "sim/core/join.h"
 #include "sim/driver/files/shell_words.h"
@@ -19,6 +13,12 @@
 #include "sim/driver/flaky/test_scenario.h"
 #include "sim/explore/reproducer.pb.h"
 #include "sim/explore/reproducer/replay/manifest.h"
+#include "sim/os/process/command.h"
+#include "sim/os/process/host/built_files.h"
+#include "sim/os/process/host/project.h"
+#include "sim/os/process/quoted_word.h"
+#include "sim/os/process/temporary_root.h"
+#include "sim/os/secrets/secrets.h"
 #include "sim/programs/plan/options.pb.h"
 
 namespace seedbed {

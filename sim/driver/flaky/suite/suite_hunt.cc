@@ -13,11 +13,11 @@
 #include <optional>
 #include <set>
 
-#include "sim/child/usage_clock.h"
 #include "sim/driver/flaky/suite/batch_hunt.h"
 #include "sim/driver/flaky/suite/jobs.h"
 #include "sim/driver/flaky/suite/waiting_seeds.h"
 #include "sim/explore/worker_process.h"
+#include "sim/os/process/usage_clock.h"
 #include "sim/report/text.h"
 
 namespace seedbed {

@@ -2,7 +2,7 @@
 
 #include <list>
 
-#include "sim/child/usage_clock.h"
+#include "sim/os/process/usage_clock.h"
 
 namespace seedbed {
 namespace {

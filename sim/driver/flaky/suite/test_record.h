@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "sim/driver/flaky/stall_analysis.h"
-#include "sim/runners/test_runner.h"
+#include "sim/programs/runners/test_runner.h"
 
 namespace seedbed {
 

@@ -6,13 +6,13 @@
 #include <cstdlib>
 #include <fstream>
 
-#include "sim/child/host/project.h"
-#include "sim/child/secrets/secret_rules.h"
-#include "sim/child/secrets/secrets.h"
-#include "sim/child/secrets/short_secrets.h"
 #include "sim/core/strings.h"
 #include "sim/explore/reproducer/replay/variables.h"
-#include "sim/runners/json.h"
+#include "sim/os/process/host/project.h"
+#include "sim/os/secrets/secret_rules.h"
+#include "sim/os/secrets/secrets.h"
+#include "sim/os/secrets/short_secrets.h"
+#include "sim/programs/runners/json.h"
 
 namespace seedbed {
 namespace {

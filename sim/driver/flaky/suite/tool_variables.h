@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/runners/command_words.h"
+#include "sim/programs/runners/command_words.h"
 
 namespace seedbed {
 

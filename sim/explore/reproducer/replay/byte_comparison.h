@@ -13,7 +13,7 @@
 #include <string_view>
 
 #include "sim/explore/reproducer/reproducer.h"
-#include "sim/guest/run_state.h"
+#include "sim/os/supervisor/run_state.h"
 #include "sim/run/run.h"
 #include "sim/trace/trace.pb.h"
 

@@ -6,12 +6,12 @@
 #include <filesystem>
 #include <fstream>
 
-#include "sim/child/host/host_view.h"
-#include "sim/child/host/project.h"
 #include "sim/core/join.h"
 #include "sim/explore/reproducer/replay/manifest.h"
 #include "sim/explore/reproducer/replay/variables.h"
-#include "sim/guest/run_inputs.h"
+#include "sim/os/process/host/host_view.h"
+#include "sim/os/process/host/project.h"
+#include "sim/os/supervisor/run_inputs.h"
 
 namespace seedbed {
 namespace {

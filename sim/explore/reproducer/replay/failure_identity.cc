@@ -3,8 +3,8 @@
 #include <vector>
 
 #include "sim/check/compat/stored_sentence.h"
-#include "sim/child/secrets/secrets.h"
 #include "sim/core/join.h"
+#include "sim/os/secrets/secrets.h"
 #include "sim/run/plan/subject.h"
 #include "sim/run/roles/exec_scenario.h"
 

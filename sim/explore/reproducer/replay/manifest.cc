@@ -8,16 +8,16 @@
 #include <fstream>
 #include <map>
 
-#include "sim/child/host/host_view.h"
-#include "sim/child/host/project.h"
-#include "sim/child/secrets/secret_rules.h"
-#include "sim/child/secrets/secrets.h"
-#include "sim/child/test_template.h"
 #include "sim/core/hash.h"
 #include "sim/core/strings.h"
 #include "sim/explore/reproducer/replay/variables.h"
-#include "sim/guest/run_inputs.h"
-#include "sim/guest/run_state.h"
+#include "sim/os/process/host/host_view.h"
+#include "sim/os/process/host/project.h"
+#include "sim/os/process/test_template.h"
+#include "sim/os/secrets/secret_rules.h"
+#include "sim/os/secrets/secrets.h"
+#include "sim/os/supervisor/run_inputs.h"
+#include "sim/os/supervisor/run_state.h"
 #include "sim/run/roles/composer_role.h"
 #include "sim/run/roles/option_value.h"
 #include "sim/run/roles/program_roles.h"

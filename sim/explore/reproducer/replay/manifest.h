@@ -16,7 +16,7 @@
 
 namespace seedbed {
 
-// See project_of() in sim/child/host/project.h.
+// See project_of() in sim/os/process/host/project.h.
 std::string project_of(const Scenario& scenario);
 
 // The texts of a repeated field of `options.supervision`.

@@ -6,9 +6,9 @@
 #include <filesystem>
 #include <map>
 
-#include "sim/child/host/host_view.h"
 #include "sim/explore/reproducer/replay/manifest.h"
-#include "sim/guest/run_inputs.h"
+#include "sim/os/process/host/host_view.h"
+#include "sim/os/supervisor/run_inputs.h"
 
 namespace seedbed {
 namespace {

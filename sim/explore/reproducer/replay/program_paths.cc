@@ -6,12 +6,12 @@
 #include <system_error>
 #include <vector>
 
-#include "sim/child/command.h"
-#include "sim/child/host/host_view.h"
-#include "sim/child/host/project.h"
-#include "sim/child/quoted_word.h"
-#include "sim/child/secrets/secrets.h"
 #include "sim/core/join.h"
+#include "sim/os/process/command.h"
+#include "sim/os/process/host/host_view.h"
+#include "sim/os/process/host/project.h"
+#include "sim/os/process/quoted_word.h"
+#include "sim/os/secrets/secrets.h"
 #include "sim/run/roles/composer_role.h"
 #include "sim/run/roles/option_value.h"
 #include "sim/run/roles/program_roles.h"

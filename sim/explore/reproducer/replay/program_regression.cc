@@ -6,13 +6,13 @@
 #include <cctype>
 #include <utility>
 
-#include "sim/child/secrets/secrets.h"
 #include "sim/explore/expectation.h"
 #include "sim/explore/reproducer/replay/byte_comparison.h"
 #include "sim/explore/reproducer/replay/failure_identity.h"
 #include "sim/explore/reproducer/replay/limit_endings.h"
 #include "sim/explore/reproducer/replay/moved_stalls.h"
 #include "sim/explore/reproducer/replay/nearby_schedules.h"
+#include "sim/os/secrets/secrets.h"
 #include "sim/run/evidence/evidence_codec.h"
 #include "sim/run/gaps/gaps.h"
 #include "sim/run/roles/program_roles.h"

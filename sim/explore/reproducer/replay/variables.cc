@@ -4,14 +4,14 @@
 
 #include <algorithm>
 
-#include "sim/child/host/closed_environment.h"
-#include "sim/child/host/host_view.h"
-#include "sim/child/host/project.h"
-#include "sim/child/secrets/secret_rules.h"
-#include "sim/child/secrets/secrets.h"
 #include "sim/core/hash.h"
 #include "sim/core/strings.h"
 #include "sim/explore/reproducer/replay/manifest.h"
+#include "sim/os/process/host/closed_environment.h"
+#include "sim/os/process/host/host_view.h"
+#include "sim/os/process/host/project.h"
+#include "sim/os/secrets/secret_rules.h"
+#include "sim/os/secrets/secrets.h"
 #include "sim/run/roles/scenario_inputs.h"
 
 namespace seedbed {

@@ -4,17 +4,17 @@
 #include <cstring>
 #include <filesystem>
 
-#include "sim/child/host/built_files.h"
-#include "sim/child/host/host_view.h"
-#include "sim/child/secrets/secrets.h"
 #include "sim/core/guard.h"
 #include "sim/core/strings.h"
-#include "sim/guest/call.h"
-#include "sim/guest/data/host_copy.h"
-#include "sim/guest/data/storage.h"
-#include "sim/guest/file_tree.h"
-#include "sim/guest/net/names.h"
-#include "sim/guest/root/root_files.h"
+#include "sim/os/process/host/built_files.h"
+#include "sim/os/process/host/host_view.h"
+#include "sim/os/secrets/secrets.h"
+#include "sim/os/supervisor/call.h"
+#include "sim/os/supervisor/data/host_copy.h"
+#include "sim/os/supervisor/data/storage.h"
+#include "sim/os/supervisor/file_tree.h"
+#include "sim/os/supervisor/net/names.h"
+#include "sim/os/supervisor/root/root_files.h"
 #include "sim/programs/node/machine.h"
 
 namespace seedbed::programs {

@@ -4,8 +4,8 @@
 
 #include <memory>
 
-#include "sim/guest/guest.h"
-#include "sim/image/image.h"
+#include "sim/os/image/image.h"
+#include "sim/os/supervisor/guest.h"
 
 namespace seedbed::programs {
 

@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
-#include "sim/child/quoted_word.h"
 #include "sim/core/check.h"
 #include "sim/core/join.h"
+#include "sim/os/process/quoted_word.h"
 #include "sim/programs/node/node_setup.h"
 
 namespace seedbed::programs {

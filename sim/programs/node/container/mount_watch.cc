@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "sim/child/host/host_view.h"
 #include "sim/core/guard.h"
-#include "sim/guest/call.h"
+#include "sim/os/process/host/host_view.h"
+#include "sim/os/supervisor/call.h"
 #include "sim/programs/records/values.h"
 #include "sim/run/roles/unsimulated_use.h"
 

@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "sim/core/event.h"
-#include "sim/guest/file_tree.h"
+#include "sim/os/supervisor/file_tree.h"
 #include "sim/programs/plan/program_plan.h"
 
 namespace seedbed::programs {

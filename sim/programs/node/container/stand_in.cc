@@ -7,8 +7,8 @@
 #include <array>
 #include <string_view>
 
-#include "sim/child/host/host_view.h"
 #include "sim/core/guard.h"
+#include "sim/os/process/host/host_view.h"
 #include "sim/programs/node/machine.h"
 #include "sim/programs/node/node_setup.h"
 

@@ -9,7 +9,6 @@
 #include <tuple>
 #include <utility>
 
-#include "sim/child/temporary_root.h"
 #include "sim/core/check.h"
 #include "sim/core/join.h"
 #include "sim/core/strings.h"
@@ -17,6 +16,7 @@
 #include "sim/driver/flaky/runner_host.h"
 #include "sim/driver/flaky/suite/native_build.h"
 #include "sim/driver/flaky/suite/suite_hunt.h"
+#include "sim/os/process/temporary_root.h"
 #include "sim/report/text.h"
 #include "tools/cli/common/interrupt.h"
 #include "tools/cli/exec/scenario.h"

@@ -18,11 +18,11 @@
 #include <utility>
 #include <vector>
 
-#include "sim/child/node_programs.h"
 #include "sim/core/arena/arena.h"
 #include "sim/driver/files/bundles.h"
-#include "sim/guest/code/debug_information.h"
-#include "sim/guest/guest.h"
+#include "sim/os/process/node_programs.h"
+#include "sim/os/supervisor/code/debug_information.h"
+#include "sim/os/supervisor/guest.h"
 #include "sim/report/event_words.h"
 #include "sim/report/text.h"
 #include "sim/run/recheck.h"

@@ -19,10 +19,10 @@
 #include <system_error>
 #include <utility>
 
-#include "sim/child/command.h"
 #include "sim/core/check.h"
 #include "sim/core/crash/last_words.h"
 #include "sim/core/strings.h"
+#include "sim/os/process/command.h"
 #include "tools/cli/common/exit_code.h"
 
 namespace seedbed {

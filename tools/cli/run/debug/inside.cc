@@ -6,12 +6,12 @@
 
 #include <algorithm>
 
-#include "sim/child/inspection.h"
-#include "sim/child/node_programs.h"
-#include "sim/child/quoted_word.h"
 #include "sim/core/join.h"
 #include "sim/driver/files/output_file.h"
 #include "sim/explore/record.h"
+#include "sim/os/process/inspection.h"
+#include "sim/os/process/node_programs.h"
+#include "sim/os/process/quoted_word.h"
 #include "sim/report/text.h"
 #include "sim/run/plan/subject.h"
 #include "sim/run/roles/scenario_inputs.h"

@@ -1,1 +1,0 @@
-seedbed_library(child DEPENDS seedbed::core WARM)

@@ -1,0 +1,20 @@
+// The words of a command: from the string of a Compose file, and to the line of a scenario.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "sim/programs/compose/tree.h"
+
+namespace seedbed::compose_file {
+
+using Words = std::vector<std::string>;
+
+// The items of a list, or the words of a string as Docker splits it. A shell operator ends the
+// string, with a warning. Throws ConfigError.
+Words words_in(const Tree& command, Warnings& warnings);
+
+// The line from which a scenario gets exactly `words`.
+std::string command_line(const Words& words);
+
+}  // namespace seedbed::compose_file

@@ -1,0 +1,282 @@
+#include "sim/programs/requests/search/experiment.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <numeric>
+
+#include "sim/programs/requests/records.h"
+#include "sim/programs/requests/slots.h"
+#include "sim/programs/requests/trial_words.h"
+
+namespace seedbed::examples {
+namespace {
+
+constexpr uint32_t kMaxMessagePoints = 32;
+constexpr uint32_t kMaxStallPoints = 100;
+// A held request waits for twice the time of a whole one, and for this much background work.
+constexpr uint32_t kExtraHoldMs = 100;
+// The first moves each time by more than a second, and the second by more than a minute.
+constexpr uint32_t kShortDelayMs = 1'357;
+constexpr uint32_t kLongDelayMs = 63'579;
+constexpr uint32_t kTimeForRepairMs = 610'000;
+constexpr uint32_t kSkippedIds = 137;
+constexpr uint32_t kSlowReplyMs = 7;
+constexpr size_t kMaxWholeRequests = 3;
+
+Allowed allowed_of(const Experiment::Order& order, const TrialResult& result) {
+  Allowed allowed;
+  allowed.mutable_order()->Add(order.begin(), order.end());
+  *allowed.mutable_outcome() = result.outcome();
+  for (Answer& answer : *allowed.mutable_outcome()->mutable_answer())
+    answer.set_request(order.at(answer.request()));
+  return allowed;
+}
+
+bool was_acknowledged(const TrialResult& result, uint32_t request) {
+  return std::ranges::any_of(result.outcome().answer(), [&](const Answer& answer) {
+    return answer.request() == request && is_success(answer.status());
+  });
+}
+
+}  // namespace
+
+Experiment::Experiment(SearchState& state, Trial base) : state_(state), base_(std::move(base)) {
+  state_.keep(base_, base_.before_size() + 1);
+}
+
+Trial Experiment::serial_trial(const Order& order) const {
+  Trial trial = base_;
+  trial.clear_tested();
+  for (const uint32_t position : order)
+    *trial.add_tested() = base_.tested(static_cast<int>(position));
+  return trial;
+}
+
+void Experiment::learn_masks(const Order& order) {
+  Trial later = serial_trial(order);
+  later.set_delay_ms(kShortDelayMs);
+  later.set_skipped_ids(kSkippedIds);
+  const TrialResult& result = run(later);
+  if (result.is_finished() && serial(order).is_finished())
+    state_.masks.learn(serial(order).outcome(), result.outcome());
+}
+
+// A varied outcome that masks cannot reconcile, such as one with another number of rows, is
+// allowed.
+void Experiment::vary(const Order& order) {
+  const TrialResult& usual = serial(order);
+  const auto learn_from = [&](const Trial& trial, Start start) {
+    const TrialResult& result = state_.run(trial, start);
+    if (!result.is_finished() || !std::ranges::equal(result.status_before(), usual.status_before()))
+      return false;
+    state_.masks.learn(usual.outcome(), result.outcome());
+    variations_.push_back(allowed_of(order, result));
+    return true;
+  };
+  Trial slow = serial_trial(order);
+  slow.set_delay_ms(kLongDelayMs);
+  slow.set_slow_reply_ms(kSlowReplyMs);
+  learn_from(slow, start_);
+  // A program may reserve many ids at once. But an example may also rely on the first id.
+  Trial other = serial_trial(order);
+  other.set_skipped_ids(kSkippedIds);
+  other.set_skips_ids_at_start(true);
+  if (!learn_from(other, Start::kOtherSeed)) learn_from(serial_trial(order), Start::kOtherSeed);
+}
+
+std::vector<uint32_t> Experiment::points_among(uint32_t count, uint32_t limit) {
+  if (count > limit) {
+    state_.note(fmt::format("{} has {} points at which it can be held, and only {} were tried",
+                            base_.tested(0).name(), count, limit));
+  }
+  std::vector<uint32_t> points;
+  for (uint64_t i = 1, tried = std::min(count, limit); i <= tried; ++i)
+    points.push_back(static_cast<uint32_t>(i * count / tried));
+  return points;
+}
+
+bool Experiment::overlap() {
+  Order all(static_cast<size_t>(base_.tested_size()));
+  std::iota(all.begin(), all.end(), 0);
+  const TrialResult& whole = serial(all);
+  if (!whole.is_finished() || state_.is_accepted(base_)) return false;
+  Trial trial = base_;
+  trial.set_way(Trial::HOLD);
+  trial.set_hold_ms(2 * whole.longest_ms() + kExtraHoldMs);
+  if (fails_at_any(trial, points_among(whole.message_size(), kMaxMessagePoints))) return true;
+  if (all.size() == 1) return false;
+  if (!whole.message().empty() && fails_at_any(trial, {0})) return true;
+  trial.set_way(Trial::AT_ONCE);
+  if (fails(trial)) return true;
+  trial.set_way(Trial::STALL);
+  return whole.message().empty() && fails_at_any(trial, begin_stalls());
+}
+
+// For a request that sends no message, since its service keeps its state in memory or in files.
+std::vector<uint32_t> Experiment::begin_stalls() {
+  start_ = Start::kWithStalls;
+  varied_.clear();
+  variations_.clear();
+  state_.keep(base_, base_.before_size() + 1, start_);
+  Trial counting = serial_trial({0});
+  counting.set_way(Trial::STALL);
+  return points_among(run(counting).places(), kMaxStallPoints);
+}
+
+bool Experiment::fails_at_any(Trial trial, const std::vector<uint32_t>& points) {
+  return std::ranges::any_of(points, [&](uint32_t point) {
+    trial.set_point(point);
+    return fails(trial);
+  });
+}
+
+bool Experiment::cut() {
+  const TrialResult& whole = serial({0});
+  const bool has_rows =
+      std::ranges::count(whole.outcome().record(), Record::ROW, &Record::source) > 0;
+  Trial trial = base_;
+  trial.set_way(Trial::DISCONNECT);
+  trial.set_repeats(true);
+  // A kill would take all of a state in memory.
+  if (!whole.is_finished() || (whole.message().empty() && !has_rows) || state_.is_accepted(trial))
+    return false;
+  state_.summary.set_cut_requests(state_.summary.cut_requests() + 1);
+  const bool has_known_effects = std::ranges::all_of(whole.message(), &Message::has_known_effect);
+  const bool has_messages = !whole.message().empty();
+  const std::vector<uint32_t> points =
+      has_messages ? points_among(whole.message_size(), kMaxMessagePoints) : begin_stalls();
+  if (has_messages && fails_at_any(trial, points)) return true;
+  trial.set_way(has_messages ? Trial::KILL : Trial::KILL_IN_STALL);
+  trial.set_hold_ms(kExtraHoldMs);
+  return std::ranges::any_of(points, [&](uint32_t point) {
+    trial.set_point(point);
+    return !(has_known_effects && kill_leaves_all_or_nothing(trial)) && fails(trial);
+  });
+}
+
+// A restart can cost as much as a hundred trials. The rows alone show that most kills need none.
+bool Experiment::kill_leaves_all_or_nothing(Trial trial) {
+  trial.set_repeats(false);
+  trial.clear_read();
+  const TrialResult& result = run(trial);
+  if (!result.is_finished() || !result.failed_check().empty() || judge(trial, state_.masks))
+    return false;
+  state_.summary.set_cuts(state_.summary.cuts() + 1);
+  return true;
+}
+
+bool Experiment::fails(Trial trial) {
+  Summary& summary = state_.summary;
+  const TrialResult& result = run(trial);
+  if (!result.is_finished() || (trial.way() != Trial::AT_ONCE && !result.has_struck()))
+    return false;
+  if (is_cut(trial)) {
+    summary.set_cuts(summary.cuts() + 1);
+  } else {
+    summary.set_overlaps(summary.overlaps() + 1);
+  }
+  std::optional<Judged> judged = judge(trial, state_.masks);
+  if (judged) learn_masks(judged->nearest.order);
+  if (!judged || !(judged = judge(trial, state_.masks))) return false;
+  state_.note_use_of_patterns(judged->differences);
+  // Each further step costs more, so it is taken only while the mismatch remains.
+  const auto judge_anew = [&] { return judged = judge(trial, state_.masks_with_patterns()); };
+  while (judge_anew() && std::ranges::count(varied_, judged->nearest.order) == 0) {
+    if (state_.is_known(trial, judged->differences)) return true;
+    vary(varied_.emplace_back(judged->nearest.order));
+  }
+  trial.set_wait_ms(std::max(trial.wait_ms(), state_.long_wait_ms()));
+  if (!judged || !judge_anew() || is_repaired_later(judged->trial)) return false;
+  if (!state_.is_known(trial, judged->differences))
+    state_.report(judged->trial, judged->differences);
+  return true;
+}
+
+// One long trial is cheap beside all the serial trials that it would need to prove a mismatch.
+bool Experiment::is_repaired_later(const Trial& judged) {
+  if (!is_cut(judged) || state_.examples().has_wait_ms()) return false;
+  Trial patient = judged;
+  patient.clear_allowed();
+  patient.set_wait_ms(kTimeForRepairMs);
+  const TrialResult& result = run(patient);
+  if (!result.is_finished() || mismatch_of(judged, result.outcome(), state_.masks_with_patterns()))
+    return false;
+  state_.note(fmt::format("What a cut left of {} was repaired only after more than {} s",
+                          subject_of(judged), judged.wait_ms() / 1000));
+  return true;
+}
+
+// The likeliest comes first.
+std::vector<Experiment::Baseline> Experiment::baselines_for(const Trial& trial,
+                                                            const TrialResult& result) const {
+  std::vector<Baseline> all;
+  const bool may_lack_first = !was_acknowledged(result, 0);
+  if (trial.tested_size() == 2) {
+    const bool may_lack_second = !was_acknowledged(result, 1);
+    all = {{{0, 1}}, {{1, 0}}};
+    if (may_lack_first) all.push_back({{1}});
+    if (may_lack_second) all.push_back({{0}});
+    if (may_lack_first && may_lack_second) all.push_back({});
+    return all;
+  }
+  const size_t sent = std::min<size_t>(result.outcome().answer_size(), kMaxWholeRequests);
+  for (size_t times = 1; times <= sent; ++times) all.push_back({Order(times, 0)});
+  if (may_lack_first) all.push_back({});
+  // A restart also takes what a service keeps in memory, such as its sessions.
+  if (!trial.repeats() || result.restarted().empty()) return all;
+  for (const Baseline& whole : std::vector(all)) all.push_back({whole.order, Trial::RESTART_AFTER});
+  all.push_back({{0}, Trial::RESTART});
+  return all;
+}
+
+std::optional<Experiment::Judged> Experiment::judge(const Trial& trial, const Masks& masks) {
+  const TrialResult& result = run(trial);
+  if (!result.is_finished()) return std::nullopt;
+  Judged judged{trial};
+  const auto fits = [&](const Baseline& baseline, Allowed allowed) {
+    *judged.trial.add_allowed() = std::move(allowed);
+    const std::optional<Mismatch> mismatch = mismatch_of(judged.trial, result.outcome(), masks);
+    if (!mismatch) return true;
+    judged.differences = mismatch->differences;
+    if (mismatch->nearest == &*judged.trial.allowed().rbegin()) judged.nearest = baseline;
+    return false;
+  };
+  for (const Baseline& baseline : baselines_for(trial, result)) {
+    Trial whole = serial_trial(baseline.order);
+    whole.set_wait_ms(trial.wait_ms());
+    whole.set_way(baseline.way);
+    if (baseline.way != Trial::IN_ORDER) *whole.mutable_restarted() = result.restarted();
+    const TrialResult& due = run(whole);
+    // Without one of the serial outcomes, nothing can be said to fit none.
+    if (!due.is_finished() || fits(baseline, allowed_of(baseline.order, due))) return std::nullopt;
+  }
+  Trial with_variations = judged.trial;
+  with_variations.mutable_allowed()->Add(variations_.begin(), variations_.end());
+  return mismatch_of(with_variations, result.outcome(), masks) ? std::optional(judged)
+                                                               : std::nullopt;
+}
+
+bool Experiment::notices_dropped_effect() {
+  const Order all = base_.tested_size() == 1 ? Order{0} : Order{0, 1};
+  const Order rest(all.begin() + 1, all.end());
+  Trial trial = base_;
+  *trial.add_allowed() = allowed_of(all, serial(all));
+  Outcome forged = allowed_of(rest, serial(rest)).outcome();
+  if (serial(all).outcome().answer().empty()) return false;
+  *forged.add_answer() = serial(all).outcome().answer(0);
+  // A read of what the request has created would not find it.
+  std::set<std::string> subjects;
+  for (const Record& record : forged.record()) subjects.insert(record.subject());
+  Reply not_found;
+  not_found.set_status(404);
+  for (const Request& read : base_.read()) {
+    const auto& whole = serial(all).outcome().record();
+    if (!subjects.contains(read.name()) &&
+        std::ranges::count(whole, read.name(), &Record::subject) > 0)
+      *forged.add_record() = records_of_reply(read.name(), not_found).front();
+  }
+  return mismatch_of(trial, forged, state_.masks_with_patterns()).has_value();
+}
+
+}  // namespace seedbed::examples

@@ -1,0 +1,156 @@
+#include "sim/programs/requests/search/search_state.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "sim/programs/requests/example_scenario.h"
+#include "sim/programs/requests/trial_words.h"
+#include "sim/run/assignment.h"
+
+namespace seedbed::examples {
+namespace {
+
+// Work that is scheduled for each minute has run by then.
+constexpr uint32_t kDefaultLongWaitMs = 70'000;
+
+std::set<std::string> subjects_in(const std::vector<Difference>& differences) {
+  std::set<std::string> subjects;
+  for (const Difference& one : differences) subjects.insert(one.subject);
+  return subjects;
+}
+
+}  // namespace
+
+void add_once(google::protobuf::RepeatedPtrField<std::string>& list, const std::string& text) {
+  if (std::ranges::count(list, text) == 0) *list.Add() = text;
+}
+
+SearchState::SearchState(const Scenario& scenario, const SearchOptions& options)
+    : scenario_(scenario), examples_(examples_of(scenario)), options_(options) {
+  CHECK(sends_examples(scenario));
+}
+
+uint32_t SearchState::long_wait_ms() const {
+  return examples_->has_wait_ms() ? examples_->wait_ms() : kDefaultLongWaitMs;
+}
+
+Masks SearchState::masks_with_patterns() const {
+  return {masks.labels, {examples_->accept().begin(), examples_->accept().end()}};
+}
+
+TrialRunner& SearchState::runner_of(Start start) {
+  if (const auto known = runners_.find(start); known != runners_.end()) return known->second;
+  Scenario scenario = deep_copy(scenario_);
+  Examples& own = mutable_examples_of(scenario);
+  own.clear_trial();
+  if (start == Start::kWithStalls) own.mutable_trial()->set_way(Trial::STALL);
+  const uint64_t seed = options_.seed + (start == Start::kOtherSeed ? 1 : 0);
+  return runners_.try_emplace(start, std::move(scenario), seed, stacks_).first->second;
+}
+
+void SearchState::count_trial() {
+  if (!options_.goes_on(summary, work)) throw SearchStopped();
+  summary.set_trials(summary.trials() + 1);
+}
+
+TrialResult SearchState::send_each_once() {
+  count_trial();
+  return runner_of(Start::kUsual).send_each_once();
+}
+
+const TrialResult& SearchState::run(const Trial& trial, Start start) {
+  const std::pair key(start, trial.SerializeAsString());
+  if (const auto known = results_.find(key); known != results_.end()) return known->second;
+  count_trial();
+  const TrialResult& result = results_[key] = runner_of(start).run(trial);
+  masks.labels.insert(result.generated_column().begin(), result.generated_column().end());
+  for (const std::string& sentence : result.note()) note(sentence);
+  for (const Probe& probe : result.probe())
+    probes_[probe.name()] = std::max(probes_[probe.name()], probe.count());
+  note_other_checks(trial, result, start);
+  return result;
+}
+
+void SearchState::note_other_checks(const Trial& trial, const TrialResult& result, Start start) {
+  if (!result.is_finished() && result.failed_check().empty() && unfinished_trials_++ == 0)
+    first_unfinished_ = result.reason();
+  // A reproducer must be the same run, and a service that stays down cannot finish its work.
+  const bool can_be_reported = start == (has_stall(trial) ? Start::kWithStalls : Start::kUsual) &&
+                               (!is_cut(trial) || trial.repeats());
+  if (can_be_reported && !result.failed_check().empty() &&
+      failed_checks_.insert(result.failed_check()).second)
+    report(trial, {});
+}
+
+void SearchState::keep(const Trial& trial, int stage, Start start) {
+  if (!options_.goes_on(summary, work)) throw SearchStopped();
+  runner_of(start).keep(trial, stage);
+}
+
+void SearchState::forget_findings() {
+  findings_.clear();
+  failed_checks_.clear();
+}
+
+bool SearchState::is_known(const Trial& trial, const std::vector<Difference>& differences) const {
+  const std::set<std::string> subjects = subjects_in(differences);
+  return std::ranges::any_of(findings_, [&](const Finding& known) {
+    const auto is_shared = [&](const Request& one) { return known.names.contains(one.name()); };
+    return known.check == check_of(trial) && std::ranges::any_of(trial.tested(), is_shared) &&
+           std::ranges::includes(known.subjects, subjects);
+  });
+}
+
+bool SearchState::is_accepted(const Trial& trial) {
+  const std::string label = label_of(trial);
+  return std::ranges::any_of(examples_->accept(), [&](const std::string& pattern) {
+    if (!matches_pattern(label, pattern)) return false;
+    add_once(*summary.mutable_accepted(), pattern);
+    return true;
+  });
+}
+
+void SearchState::note_use_of_patterns(const std::vector<Difference>& differences) {
+  for (const std::string& pattern : examples_->accept()) {
+    const auto is_excused = [&](const Difference& one) {
+      // The label of several fields ends in ".*".
+      return matches_pattern(one.label, pattern) || matches_pattern(one.subject, pattern) ||
+             matches_pattern(pattern, one.label);
+    };
+    if (std::ranges::any_of(differences, is_excused))
+      add_once(*summary.mutable_accepted(), pattern);
+  }
+}
+
+void SearchState::report(Trial trial, const std::vector<Difference>& differences) {
+  Finding& finding = findings_.emplace_back(Finding{check_of(trial), {}, subjects_in(differences)});
+  for (const Request& request : trial.tested()) finding.names.insert(request.name());
+  if (!trial.allowed().empty())
+    trial.mutable_masked()->Add(masks.labels.begin(), masks.labels.end());
+  Scenario found = deep_copy(scenario_);
+  Examples& own = mutable_examples_of(found);
+  own.clear_request();
+  *own.mutable_trial() = std::move(trial);
+  options_.on_finding(found);
+}
+
+void SearchState::note(const std::string& sentence) { add_once(*summary.mutable_note(), sentence); }
+
+Summary SearchState::finish(bool is_complete) {
+  for (const auto& [start, runner] : runners_) {
+    if (!runner.obstacle().empty())
+      note("Trials were slow, because they could not continue a snapshot: " + runner.obstacle());
+  }
+  if (unfinished_trials_ > 0) {
+    note(fmt::format("{} of the trials ended early, and were not judged. In the first, {}",
+                     unfinished_trials_, first_unfinished_));
+  }
+  for (const std::string& sentence : options_.describe_probes({probes_.begin(), probes_.end()}))
+    note(sentence);
+  summary.set_is_complete(is_complete);
+  summary.mutable_masked()->Add(masks.labels.begin(), masks.labels.end());
+  return summary;
+}
+
+}  // namespace seedbed::examples
