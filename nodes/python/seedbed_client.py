@@ -33,8 +33,8 @@ if TYPE_CHECKING:
 
     import seedbed
 elif not hasattr(getattr(seedbed := sys.modules.get("seedbed"), "Node", None), "turns"):
-    # `import seedbed` could find an earlier release's copy beside the program. It would also read
-    # the clock, which takes virtual time and changes the hashes of stored reproducers.
+    # `import seedbed` could find another file of that name beside the program. It would also read
+    # the clock, which takes virtual time.
     seedbed = type(sys)("seedbed")
     seedbed.__file__ = os.path.join(os.path.dirname(__file__), "seedbed.py")
     if not os.path.exists(seedbed.__file__):  # this file is a copy
@@ -50,8 +50,7 @@ name: str = _node.id  # "c4", which is also the host name
 number: int = int(name[1:])  # 4
 role: str = _node.role
 address: str = _node.addresses(role)[_node.roles[role].index(name)]  # "10.0.0.4"
-if hasattr(_node, "workload"):  # the program may have imported an earlier release's `seedbed`
-    workload, digest = _node.workload, seedbed.digest
+workload, digest = _node.workload, seedbed.digest
 
 
 class Turn:

@@ -1,7 +1,7 @@
 """The client of the kit for servers: the workloads, the choice of nodes and the final reads.
 
     seedbed_kit.py workload=register role=db timeout_ms=1000 patience_ms=40000 \\
-        redelivery_ms=10000 [writes=spread] -- ADAPTER...
+        redelivery_ms=10000 -- ADAPTER...
 
 The loader writes that command (sim/programs/plan/server_kit.h). The adapter is a child process,
 and docs/reference/server_kit.md specifies the lines that it reads and prints.
@@ -236,8 +236,8 @@ class Client:
         self.names = dict(zip(addresses, node.roles[settings["role"]], strict=True))
         own = self.number % len(addresses)
         self.reads, self.writes = (Route(addresses[own:] + addresses[:own]) for _ in range(2))
-        if settings.get("writes") == "spread":  # every node is then some client's own
-            self.writes.own = addresses[own::len(node.roles[node.role])]
+        # Every node is some client's own.
+        self.writes.own = addresses[own::len(node.roles[node.role])]
         self.timeout_ms = int(settings["timeout_ms"])
         self.adapter = AdapterProcess(command)
         self.offered: list[str] = []  # operations of the adapter, once it has connected

@@ -79,11 +79,9 @@ std::unique_ptr<Process> make_process(Env& env, const Setup& setup) {
   server.epoch = ms(options.epoch_ms());
   server.idle_epoch = ms(options.idle_epoch_ms());
   server.keep = static_cast<Epoch>(options.keep_epochs());
-  // The traces of earlier releases lack these three options.
-  if (options.batches_per_reply() > 0)
-    server.batches_per_reply = static_cast<Epoch>(options.batches_per_reply());
-  if (options.epochs_ahead() > 0) server.epochs_ahead = static_cast<Epoch>(options.epochs_ahead());
-  if (options.server_timeout_ms() > 0) server.patience = ms(options.server_timeout_ms());
+  server.batches_per_reply = static_cast<Epoch>(options.batches_per_reply());
+  server.epochs_ahead = static_cast<Epoch>(options.epochs_ahead());
+  server.patience = ms(options.server_timeout_ms());
   server.asynchronous = options.asynchronous();
   server.rules = rules_of(setup);
   server.reports_retention = checks_recovery(setup);

@@ -65,9 +65,7 @@ std::vector<OptionSpec> option_specs() {
 const Options& default_options() { return default_options_of<Options, option_specs>(); }
 
 std::unique_ptr<Process> make_replica(Env& env, const Setup& setup, Version version) {
-  // Traces and reproducers of earlier releases lack some of the options.
-  Options options = default_options();
-  options.MergeFrom(setup.options_as<Options>());
+  const auto& options = setup.options_as<Options>();
   return std::make_unique<Replica>(
       env,
       ReplicaOptions{.replicas = setup.servers,

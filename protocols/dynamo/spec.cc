@@ -58,12 +58,8 @@ const run::Scenario& scenario_in(const Setup& setup) {
 }
 
 Cluster cluster_of(const Setup& setup) {
-  wire::Options options = options_in(setup);
-  // Traces and reproducers of earlier releases lack this option.
-  if (!options.has_max_fallbacks())
-    options.set_max_fallbacks(default_options_of<wire::Options, option_specs>().max_fallbacks());
   return {.servers = setup.servers,
-          .options = options,
+          .options = options_in(setup),
           .zones = static_cast<uint32_t>(VALUE_OR_DEFAULT(scenario_in(setup), zones))};
 }
 

@@ -64,12 +64,7 @@ std::vector<OptionSpec> option_specs() {
   };
 }
 
-// Traces and reproducers of earlier releases lack some of the options.
-wire::Options options_in(const Setup& setup) {
-  wire::Options options = default_options_of<wire::Options, option_specs>();
-  options.MergeFrom(setup.options_as<wire::Options>());
-  return options;
-}
+const wire::Options& options_in(const Setup& setup) { return setup.options_as<wire::Options>(); }
 
 // The replicas of the shard that has the fewest.
 int replicas_per_master(const Setup& setup) {
@@ -77,7 +72,7 @@ int replicas_per_master(const Setup& setup) {
 }
 
 std::optional<Objection> objection_to(const Setup& setup) {
-  const wire::Options options = options_in(setup);
+  const wire::Options& options = options_in(setup);
   if (setup.servers.size() > kMaxServers || replicas_per_master(setup) < 0) {
     return Objection{"servers",
                      fmt::format("{} masters need {} to {} servers, not {}", options.masters(),
@@ -97,7 +92,7 @@ std::optional<Objection> objection_to(const Setup& setup) {
 // Any number of servers may be down for a while. One may be lost for good if a replica can replace
 // it. A slot that has just moved may be known only to its new master, so moves rule that out.
 Tolerance tolerance_of(const Setup& setup) {
-  const wire::Options options = options_in(setup);
+  const wire::Options& options = options_in(setup);
   const bool spares_one = options.masters() >= 3 && options.migrations() == 0 &&
                           options.drained_slots() == 0 &&
                           replicas_per_master(setup) > options.wait_replicas();

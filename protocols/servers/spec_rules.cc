@@ -20,7 +20,6 @@
 #include "sim/programs/checks/checks.h"
 #include "sim/programs/node/role_rules.h"
 #include "sim/programs/node/supervision.h"
-#include "sim/programs/plan/rules_of.h"
 #include "sim/run/plan/phases.h"
 #include "sim/run/roles/program_roles.h"
 #include "sim/run/suggest.h"
@@ -81,15 +80,6 @@ std::optional<Objection> objection_to_data(const wire::Options& options, const S
   if (!guest::file_system_named(wanted.file_system())) {
     rules.object("options.data.file_system",
                  fmt::format("'{}' is none of ext4, xfs and posix", wanted.file_system()));
-  }
-  const bool needs_ready = wanted.durable_first_start() &&
-                           !programs::rules_of(options.supervision()).protects_each_first_start;
-  for (const run::Role& role : setup.scenario->role()) {
-    if (!needs_ready || role.client() || !role.ready().empty()) continue;
-    rules.object("options.data.durable_first_start",
-                 fmt::format("give the role {} a `ready` command, whose success ends its first "
-                             "start; `ready: \"sleep 1\"` waits for a second",
-                             role.name()));
   }
   require_distinct_roles(rules, setup, "options.data.image", wanted.image());
   for (const wire::DataImage& image : wanted.image())

@@ -2,7 +2,7 @@
 if(EMSCRIPTEN)
   file(GLOB_RECURSE others RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} *.cc)
   list(REMOVE_ITEM others record.cc stored_diagnosis.cc reproducer/reproducer.cc
-    reproducer/roles.cc reproducer/replay/recorded_rules.cc)
+    reproducer/roles.cc)
   seedbed_library(explore DEPENDS seedbed::run COLD EXCEPT ${others})
   return()
 endif()

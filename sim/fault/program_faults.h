@@ -122,7 +122,6 @@ class ProgramFaults {
   Duration longest_failover{};
   Duration vain_wait{};
   bool is_healed = false;
-  bool cuts_power_of_stopped = false;  // see ProgramRules
 };
 
 }  // namespace seedbed

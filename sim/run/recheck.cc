@@ -11,13 +11,13 @@
 #include "sim/run/failover/leadership.h"
 #include "sim/run/gaps/gaps.h"
 #include "sim/run/plan/clients_only.h"
-#include "sim/run/progress/patience.h"
 #include "sim/run/progress/timing.h"
 #include "sim/run/progress/work_progress.h"
 #include "sim/run/roles/host_trouble.h"
 #include "sim/run/roles/program_roles.h"
 #include "sim/run/simulation.h"
 #include "sim/run/tallies.h"
+#include "sim/run/stored/absent_fields.h"
 
 namespace seedbed {
 namespace {
@@ -87,12 +87,8 @@ RecordedRun recorded_run(const TraceReader& reader, std::span<const ProtocolSpec
                                  protocols),
       .seed = header.seed(),
       .revision = header.revision()};
-  // The trace holds all options: defaults of this program must not shine through.
-  if (recorded.scenario.data.has_options()) {
-    recorded.scenario.options->Clear();
-    (void)recorded.scenario.data.options().UnpackTo(recorded.scenario.options.get());
-  }
-  keep_rule_of_progress(recorded.scenario);
+  take_recorded_options(recorded.scenario);
+  fill_absent_limits(recorded.scenario);
   for (const std::string& mutant : header.mutants()) set_mutant(recorded.scenario, mutant);
   for (const trace::Note& note : header.notes()) {
     if (note.name() == kClientsOnlyNote) keep_client_checks(recorded.scenario);

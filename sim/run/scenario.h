@@ -32,8 +32,10 @@ struct Scenario {
   std::shared_ptr<google::protobuf::Message> options;
   std::string mutant;                                 // empty: the correct protocol
   std::shared_ptr<const ProtocolSpec> composed = {};  // with components: owns `protocol`
-  // Internal: the files, variables and observers of its programs. Null: those of this process.
+  // The files, variables and observers of its programs. Null: those of this process.
   std::shared_ptr<const ProgramInputs> inputs = {};
+  // A digest of what the user wrote, which no default of Seedbed changes. 0: no loader has set it.
+  uint64_t written = 0;
 };
 
 // From a file's text; `place` is how messages call the file.

@@ -19,6 +19,7 @@
 #include "sim/run/text/unknown_protocol.h"
 #include "sim/run/text/unvalidated_scenario.h"
 #include "sim/run/text_error.h"
+#include "sim/run/stored/retired_fields.h"
 
 namespace seedbed {
 namespace {
@@ -165,6 +166,7 @@ std::shared_ptr<Message> read_options(const ProtocolSpec& protocol, const Writte
   if (written.fields) {
     TextFormat::ParseInfoTree places;
     parse_message(*written.fields, source.text, source.place, *given, &places);
+    drop_retired_fields(*given);
     if (given_options != nullptr) (void)given_options->PackFrom(*given);
     overwrite_options(*options, *given, places);
     if (written.paths != nullptr)

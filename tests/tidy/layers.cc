@@ -63,7 +63,7 @@ std::vector<Layer> layers_of_sim() {
        {"fmt/", "google/protobuf/"}},
       // What a scenario says about its programs. The loader and the command line read it too.
       {"sim/programs/plan/",
-       {"sim/core/", "sim/run/", "sim/os/process/program_rules.h", "sim/os/process/quoted_word.h",
+       {"sim/core/", "sim/run/", "sim/os/process/quoted_word.h",
         "sim/os/image/image_name.h", "sim/programs/supervision.pb.h"},
        {"fmt/", "sys/resource.h"}},
       // Runs the programs of users, for any protocol.
@@ -155,7 +155,7 @@ std::vector<Layer> layers_over_runs() {
         "sim/history/formats/", "sim/run/", "sim/programs/plan/", "sim/programs/supervision.pb.h",
         "sim/programs/compose/", "sim/programs/requests/", "sim/programs/runners/", "sim/explore/",
         "sim/report/", "sim/trace/frame.h"},
-       {"boost/uuid/", "fmt/", "nlohmann/", "sys/", "fcntl.h", "unistd.h"}},
+       {"boost/uuid/", "fmt/", "google/protobuf/", "nlohmann/", "sys/", "fcntl.h", "unistd.h"}},
   };
 }
 

@@ -105,7 +105,7 @@ class Client:
         if found is None and not self.facts.omits_empty:
             raise session.last_reply.error("the path selects nothing")
         is_unusual = key not in self.items and session.ending not in self.facts.endings
-        if is_unusual and self.declaration.judges_replies:
+        if is_unusual:
             raise session.last_reply.error(
                 f"the list ends with {session.ending}, which it never did before the faults")
         found, initial = found or [], self.facts.initial.get(key, [])
@@ -114,7 +114,7 @@ class Client:
             self.record_scale(key, first)
             change = sum_of(found, session.last_reply) - first
             units = change / self.facts.unit
-            if abs(units - round(units)) > MAX_ROUNDING and self.declaration.judges_replies:
+            if abs(units - round(units)) > MAX_ROUNDING:
                 raise session.last_reply.error(
                     f"the count has changed by {change}, and in the trial by {self.facts.unit} "
                     "for each 1 that was written")
@@ -129,7 +129,7 @@ class Client:
     def record_scale(self, key: str, first: float) -> None:
         """Lets a report show the number that a reply had, if the history has another one."""
         differs = first != 0 or self.facts.unit != 1
-        if differs and self.declaration.judges_replies and key not in self.scaled:
+        if differs and key not in self.scaled:
             self.scaled.add(key)
             self.node.observe(SCALE_OF_COUNT, {"key": key, "first": first, "unit": self.facts.unit})
 
@@ -195,7 +195,7 @@ class Client:
         sent = [outcome for outcome in outcomes if not isinstance(outcome, NotSent)]
         status = sent[0].status if len(sent) == 1 and isinstance(sent[0], Unanswered) else 0
         is_unknown = status in TIMEOUTS or str(status) in self.declaration.all("unknown_status")
-        return self.declaration.judges_replies and status // 100 == 4 and not is_unknown
+        return status // 100 == 4 and not is_unknown
 
     def conclude(self, recorded: seedbed.Operation, outcomes: list[Values | Unanswered],
                  is_refused: bool) -> None:

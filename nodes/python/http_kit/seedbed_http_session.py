@@ -45,8 +45,6 @@ class Declaration:
         self.read, self.read_item = (next(iter(self.requests(name)), None)
                                      for name in ("read", "read_item"))
         self.timeout = int(self.one("timeout_ms")) / 1000
-        # False in the reproducers of release 0.6.0, whose verdicts must stay.
-        self.judges_replies = bool(self.one("judges_replies"))
 
     def all(self, field: str) -> list[str]:
         return [value for name, _, value in self._fields if name == field]
@@ -170,7 +168,7 @@ class Session:
                 target = local_part(urljoin(request.target({**self.values, **values, **place}),
                                             str(following)))
             reply = self.ask(request, {**place, **values}, target)
-            may_be_past_end = counts_pages and number > 0 and self._declaration.judges_replies
+            may_be_past_end = counts_pages and number > 0
             page = self._page_in(request, values, reply,
                                  ABSENT + PAST_LAST_PAGE if may_be_past_end else ABSENT)
             self.pages = number + 1

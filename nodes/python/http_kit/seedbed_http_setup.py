@@ -171,9 +171,9 @@ class Preparation:
                 if declaration.model == "counter":
                     reply = self._session.last_reply
                     changes.add(round(sum_of(before, reply) - sum_of(earlier, reply), UNIT_DIGITS))
-        if declaration.judges_replies and len(changes) == 1:
+        if len(changes) == 1:
             self._facts.unit = changes.pop() or 1
-        if declaration.judges_replies and declaration.read and declaration.one("next"):
+        if declaration.read and declaration.one("next"):
             self._reach_second_page(declaration.read, values)
         request = declaration.read or declaration.read_item
         assert request is not None

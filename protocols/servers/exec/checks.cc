@@ -4,7 +4,6 @@
 
 #include "protocols/servers/exec/host.h"
 #include "protocols/servers/exec/runner_link.h"
-#include "sim/check/compat/stored_sentence.h"
 #include "sim/os/process/stderr_summary.h"
 #include "sim/programs/checks/refusals.h"
 #include "sim/programs/records/crash_reports.h"
@@ -43,7 +42,7 @@ class ExecCheck final : public Checker {
     breakdown->output = output_.last(kQuotedBytes);
     Diagnosis diagnosis{.cause = breakdown->cause,
                         .output = stderr_summary(breakdown->output),
-                        .process_end = process_end_in(breakdown->what)};
+                        .process_end = breakdown->process_end};
     if (!diagnosis.process_end.empty()) programs::read_crash_report(output_.last(), diagnosis);
     if (!diagnosis.process_end.empty()) read_test_report(test_report_, diagnosis);
     conclude(is_tested ? CheckStatus::kViolation : CheckStatus::kInconclusive, message,

@@ -94,7 +94,7 @@ wire::QueryAnswer ask(programs::Machine& server, int index) {
   answer.set_is_asked_again(
       !answer.row().empty() &&
       server.shared().looks->may_look_again(server.shared().end_of_faults()) &&
-      !(server.rules().spaces_queries && server.shared().looks->has_wrong_history()));
+      !server.shared().looks->has_wrong_history());
   server.env().probe(answer);
   return answer;
 }
@@ -120,7 +120,7 @@ bool ask_until_answered(programs::Machine& server, std::vector<int> open) {
     const programs::LateLooks& looks = *server.shared().looks;
     const bool all_have_rows =
         std::ranges::all_of(open, [&](int one) { return late.contains(one); });
-    server.env().sleep(all_have_rows && server.rules().spaces_queries
+    server.env().sleep(all_have_rows
                            ? looks.long_pause_after(server.shared().end_of_faults())
                            : looks.pause_after(server.shared().end_of_faults(), pause));
   }

@@ -11,6 +11,7 @@
 #include "sim/programs/plan/program_plan.h"
 #include "sim/programs/requests/example_scenario.h"
 #include "sim/run/assignment.h"
+#include "sim/programs/requests/present_requests.h"
 
 namespace seedbed {
 namespace {
@@ -107,11 +108,20 @@ Scenario with_recorded_examples(const Scenario& present, const Scenario& recorde
   return reduced;
 }
 
+std::vector<std::string> renew_trial(Scenario& recorded, const Scenario& present) {
+  const examples::Examples* const now = examples::examples_of(present);
+  recorded = with_recorded_examples(present, recorded);
+  examples::Examples& kept = examples::mutable_examples_of(recorded);
+  kept.clear_request();
+  kept.mutable_trial()->clear_allowed();  // these outcomes are those of other programs
+  if (now == nullptr || now->request().empty()) return {};
+  return examples::adopt_present_requests(*kept.mutable_trial(), now->request());
+}
+
 RegressionResult check_trial_regression(const Reproducer& kept, const Scenario& present,
                                         const DriverContext& context) {
   RegressionResult result;
-  const uint64_t hash = hash_of_scenario(present);
-  result.scenario_changed = hash != hash_of_scenario(kept.scenario) && hash != kept.origin.hash;
+  result.scenario_changed = !is_recorded_from(kept, present);
   SearchJob job{.scenario = with_recorded_examples(resolve(present, kept.seed), kept.scenario),
                 .seed = kept.seed,
                 .search = examples::search_again};
@@ -130,13 +140,14 @@ RegressionResult check_trial_regression(const Reproducer& kept, const Scenario& 
   };
   const WatchedSearch search = watch_search(job, context);
   if (result.failing) {
-    if (result.scenario_changed) result.failing->origin.hash = hash;
+    if (result.scenario_changed) note_origin(result.failing->origin, present);
     return result;
   }
   if (context.interrupted()) doubt = "was interrupted";
   if (doubt.empty()) doubt = why_trial_is_undecided(search);
   result.ok = doubt.empty();
   result.inconclusive = !result.ok;
+  result.needs_renewal = !search.summary.never_succeeded().empty();
   result.what = result.ok ? "stays fixed" : doubt;
   if (!result.ok) return result;
   result.run.verdict = Verdict::kPass;

@@ -15,6 +15,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "sim/driver/driver_context.h"
 #include "sim/explore/controls.pb.h"
@@ -58,6 +59,11 @@ Shrunk shrink_requests(const Reproducer& whole, const ShrinkOptions& options,
 // resolved. Throws ConfigError.
 RegressionResult check_trial_regression(const Reproducer& kept, const Scenario& present,
                                         const DriverContext& context);
+
+// Makes `recorded`, which has a trial, the scenario `present` with that trial, whose requests take
+// their present form. `present` is resolved. Returns a sentence for each change of a request.
+// Throws ConfigError.
+std::vector<std::string> renew_trial(Scenario& recorded, const Scenario& present);
 
 // `present` as a search would run it, with the requests or the trial of `recorded`, which has only
 // examples. Throws ConfigError.

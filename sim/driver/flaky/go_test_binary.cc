@@ -28,6 +28,25 @@ std::span<const std::string> go_test_words(const std::vector<std::string>& comma
   return {std::ranges::find_if(command, is_test), command.end()};
 }
 
+// The settings of the build that are flags of `go test`. See BuildInfo in the
+// package runtime/debug: each is a line "build\t-NAME=VALUE", whose value may be quoted.
+std::vector<std::string> go_build_flags_of(const std::string& binary) {
+  constexpr std::string_view kStart = "build\t-";
+  const guest::code::ElfFile file(binary);
+  const guest::code::AddressRange section = file.section(".go.buildinfo");
+  std::vector<std::string> flags;
+  for (const std::string& line :
+       split(file.bytes_at(section.begin).substr(0, section.size()), '\n')) {
+    const size_t equals = line.find('=');
+    if (!line.starts_with(kStart) || equals == std::string::npos) continue;
+    const std::string name = line.substr(kStart.size(), equals - kStart.size());
+    std::string value = line.substr(equals + 1);
+    if (value.starts_with('"')) std::istringstream(value) >> std::quoted(value);
+    if (name != "buildmode" && name != "compiler") flags.push_back("-" + name + "=" + value);
+  }
+  return flags;
+}
+
 }  // namespace
 
 std::vector<std::filesystem::path> results_of_go_test(const std::vector<std::string>& command) {
@@ -64,23 +83,5 @@ std::optional<std::string> go_test_line(const std::vector<std::string>& command,
   return line;
 }
 
-// The settings of the build that are flags of `go test`. See BuildInfo in the
-// package runtime/debug: each is a line "build\t-NAME=VALUE", whose value may be quoted.
-std::vector<std::string> go_build_flags_of(const std::string& binary) {
-  constexpr std::string_view kStart = "build\t-";
-  const guest::code::ElfFile file(binary);
-  const guest::code::AddressRange section = file.section(".go.buildinfo");
-  std::vector<std::string> flags;
-  for (const std::string& line :
-       split(file.bytes_at(section.begin).substr(0, section.size()), '\n')) {
-    const size_t equals = line.find('=');
-    if (!line.starts_with(kStart) || equals == std::string::npos) continue;
-    const std::string name = line.substr(kStart.size(), equals - kStart.size());
-    std::string value = line.substr(equals + 1);
-    if (value.starts_with('"')) std::istringstream(value) >> std::quoted(value);
-    if (name != "buildmode" && name != "compiler") flags.push_back("-" + name + "=" + value);
-  }
-  return flags;
-}
 
 }  // namespace seedbed

@@ -16,7 +16,4 @@ std::vector<std::filesystem::path> results_of_go_test(const std::vector<std::str
 std::optional<std::string> go_test_line(const std::vector<std::string>& command,
                                         std::string runner);
 
-// The flags of `go test` with which `binary` was built.
-std::vector<std::string> go_build_flags_of(const std::string& binary);
-
 }  // namespace seedbed

@@ -22,11 +22,8 @@ constexpr uint64_t kMostSeedsPerFailure = 200;
 // The hunt ends after it has shrunk this number of failures of another kind.
 constexpr int kMaxOtherFailures = 4;
 
-// Earlier releases did not store the kind, but a short stall has always meant a race.
 FailureKind recorded_kind(const Reproducer& reproducer) {
-  if (reproducer.origin.finding == nullptr)
-    return longest_stall_us(reproducer.script) <= kShortStallUs ? FailureKind::kRace
-                                                                : FailureKind::kUndecided;
+  if (reproducer.origin.finding == nullptr) return FailureKind::kUndecided;
   for (const FailureKind kind :
        {FailureKind::kRace, FailureKind::kTightTimeout, FailureKind::kNoStall}) {
     if (to_string(kind) == reproducer.origin.finding->kind()) return kind;

@@ -10,33 +10,22 @@
 #include "sim/driver/load/example_requests.h"
 #include "sim/programs/compose/host_databases.h"
 #include "sim/programs/plan/program_plan.h"
-#include "sim/programs/plan/rules_of.h"
 #include "sim/programs/plan/server_kit.h"
 #include "sim/programs/requests/example_scenario.h"
-#include "sim/run/plan/subject.h"
 #include "sim/run/rates.h"
-#include "sim/run/roles/option_value.h"
 
 namespace seedbed {
 namespace {
 
 using JsonDefaults = Draft::Json::Defaults;
 
-// Release 0.6.0 overrode or overlooked these fields of a file with a kit.
-void forget_what_the_kit_ignored(Draft& draft, const servers::wire::Kit& kit) {
-  draft.stated.erase("faults.after_setup");
-  draft.stated.erase("faults.defaults");
-  if (draft.source != Draft::Source::kCompose) draft.stated.erase("faults.dose");
-  if (kit.http().eventual()) draft.scenario.data.mutable_history()->clear_consistency();
-}
-
 // True if the user asks for no dose at all, beside a kit that would add its own.
 bool declines_doses_of_kit(const Draft& draft) {
   const run::Faults& faults = draft.scenario.data.faults();
   const bool wants_only_times =
       draft.json.defaults == JsonDefaults::kTimes && draft.json.keys.contains("options.kit");
-  return faults.dose().empty() && (draft.states("faults.dose") || wants_only_times ||
-                                   (draft.states("faults.defaults") && !faults.defaults()));
+  return faults.dose().empty() && !draft.states("faults.defaults") &&
+         (draft.states("faults.dose") || wants_only_times);
 }
 
 // The draft must not have the defaults of the kit yet. Those of its source, such as the 500 turns
@@ -65,18 +54,10 @@ void append(std::vector<std::string>& faults, const std::vector<std::string>& mo
 
 }  // namespace
 
-bool has_earlier_defaults(const Scenario& scenario) {
-  const auto rules = static_cast<maelstrom::wire::Supervision::Rules>(
-      option_value(scenario, {"supervision", "rules"}));
-  return subject_of(scenario).has_processes && !programs::rules_of(rules).has_defaults_of_system;
-}
-
 std::vector<std::string> add_defaults_of_source(Draft& draft) {
   run::Scenario& data = draft.scenario.data;
   const servers::wire::Options* const options = programs::options_of_servers(draft.scenario);
   const bool has_kit = options != nullptr && options->has_kit();
-  if (has_kit && has_earlier_defaults(draft.scenario))
-    forget_what_the_kit_ignored(draft, options->kit());
   const DefaultFacts facts{.draft = draft, .options = options};
   const bool has_faults_of_hosts = has_scope(facts, DefaultScope::kCompose) && !names_faults(facts);
   const bool has_faults_of_nodes =
@@ -89,11 +70,9 @@ std::vector<std::string> add_defaults_of_source(Draft& draft) {
   }
   if (has_faults_of_hosts) add_doses_of_outside_hosts(data, draft.compose.outside_hosts);
   if (has_faults_of_nodes && options == nullptr) append(optional_faults, add_doses_of_nodes(data));
-  // Reproducers hold a hash of the scenario, so it keeps this spelling of "no doses".
   if (has_kit && declines_doses_of_kit(draft)) {
-    run::Dose& none = *data.mutable_faults()->add_dose();
-    none.set_fault("crash");
-    none.set_slots(0);
+    data.mutable_faults()->set_defaults(false);
+    draft.stated.emplace("faults.defaults");
   }
   // Beside a bound, an absent look_again_ms means 0 too, and then the longer runs keep that bound.
   if (has_scope(facts, DefaultScope::kComposeWithoutKit) && states_bound(facts) &&

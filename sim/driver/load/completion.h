@@ -18,7 +18,4 @@ std::vector<std::string> complete(Draft& draft, const Adjustments& adjustments);
 // The first half of that: the defaults that a text file with the same fields would not get.
 std::vector<std::string> add_defaults_of_source(Draft& draft);
 
-// True if the rules of `scenario` ask for the defaults of release 0.6.0.
-bool has_earlier_defaults(const Scenario& scenario);
-
 }  // namespace seedbed

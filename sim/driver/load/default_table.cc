@@ -4,12 +4,10 @@
 #include <utility>
 
 #include "sim/core/check.h"
-#include "sim/driver/load/completion.h"
 #include "sim/programs/plan/program_plan.h"
 #include "sim/run/assignment.h"
 #include "sim/run/defaults.h"
 #include "sim/run/rates.h"
-#include "sim/run/roles/kit_role.h"
 #include "sim/run/roles/program_roles.h"
 
 namespace seedbed {
@@ -63,20 +61,7 @@ bool checks_nothing_at_rest(const DefaultFacts& facts) {
   return !facts.options->check_health() && facts.options->no_rows().empty();
 }
 
-bool has_present_rules(const DefaultFacts& facts) {
-  return !has_earlier_defaults(facts.draft.scenario);
-}
-
-bool has_adapter_and_present_rules(const DefaultFacts& facts) {
-  return !facts.kit->has_http() && has_present_rules(facts);
-}
-
-bool can_protect_first_starts(const DefaultFacts& facts) {
-  return has_present_rules(facts) ||
-         std::ranges::all_of(facts.data().role(), [](const run::Role& role) {
-           return role.client() || role.name() == kKitRole || !role.ready().empty();
-         });
-}
+bool has_adapter(const DefaultFacts& facts) { return !facts.kit->has_http(); }
 
 template <bool (*kCondition)(const DefaultFacts&)>
 DefaultValue value_if(const DefaultFacts& facts, const DefaultRow& row) {
@@ -94,18 +79,12 @@ DefaultValue time_after_begin(const DefaultFacts& facts, const DefaultRow& row) 
   return time_text(facts.data().faults().begin_ms() + number_of(row.value));
 }
 
-// Reproducers hold a hash of the scenario, so this end moves only if it would lie before the begin.
-DefaultValue end_of_own_faults(const DefaultFacts& facts, const DefaultRow& row) {
-  const bool is_too_early = number_of(row.value) < facts.data().faults().begin_ms();
-  return is_too_early ? time_after_begin(facts, row) : DefaultValue(row.value);
-}
-
 DefaultValue end_of_json_faults(const DefaultFacts& facts, const DefaultRow& row) {
-  return facts.data().faults().defaults() ? std::nullopt : end_of_own_faults(facts, row);
+  return facts.data().faults().defaults() ? std::nullopt : time_after_begin(facts, row);
 }
 
 DefaultValue end_of_compose_faults(const DefaultFacts& facts, const DefaultRow& row) {
-  return names_faults(facts) ? end_of_own_faults(facts, row) : std::nullopt;
+  return names_faults(facts) ? time_after_begin(facts, row) : std::nullopt;
 }
 
 DefaultValue rate_unless_listed(const DefaultFacts& facts, const DefaultRow& row) {
@@ -139,12 +118,11 @@ DefaultValue time_of_early_final_turns(const DefaultFacts& facts, const DefaultR
   return time_text(early_ms);
 }
 
-// Only a scenario with replicas gets it, so the others keep their hashes.
 DefaultValue time_for_failover(const DefaultFacts& facts, const DefaultRow& row) {
   const auto has_replicas = [](const run::Role& role) {
     return !role.client() && count_of(role) > 1;
   };
-  if (!has_present_rules(facts) || std::ranges::none_of(facts.data().role(), has_replicas))
+  if (std::ranges::none_of(facts.data().role(), has_replicas))
     return std::nullopt;
   if (!facts.draft.states("faults.end_ms")) return std::string(row.value);
   return time_text(std::min<int64_t>(number_of(row.value), facts.data().faults().end_ms()));
@@ -171,18 +149,13 @@ constexpr DefaultRule kIfSetup{
     value_if<has_setup_and_no_times>};
 constexpr DefaultRule kIfNothingAtRest{"without `check_health` and `no_rows`",
                                        value_if<checks_nothing_at_rest>};
-constexpr DefaultRule kIfPresentRules{"from the rules `FOURTH` on", value_if<has_present_rules>};
-constexpr DefaultRule kIfAdapter{"with an adapter, from the rules `FOURTH` on",
-                                 value_if<has_adapter_and_present_rules>};
-constexpr DefaultRule kIfProtectable{
-    "under earlier rules than `FOURTH`, only if each role of servers has `ready`",
-    value_if<can_protect_first_starts>};
+constexpr DefaultRule kIfAdapter{"with an adapter", value_if<has_adapter>};
 constexpr DefaultRule kUnlessListed{"unless `faults.rate` has that fault", rate_unless_listed};
 constexpr DefaultRule kAfterBegin{"counted from `begin_ms`", time_after_begin};
 constexpr DefaultRule kEndOfJson{
-    "without the default faults; counted from `begin_ms` if that is later", end_of_json_faults};
+    "without the default faults; counted from `begin_ms`", end_of_json_faults};
 constexpr DefaultRule kEndOfCompose{
-    "with a `dose`, a `rate` or a swarm; counted from `begin_ms` if that is later",
+    "with a `dose`, a `rate` or a swarm; counted from `begin_ms`",
     end_of_compose_faults};
 constexpr DefaultRule kStartPeriods{"the usual time, plus the start periods of all health checks",
                                     setup_with_start_periods};
@@ -194,7 +167,7 @@ constexpr DefaultRule kEarlyFinalTurns{
     "of `progress_ms` or more",
     time_of_early_final_turns};
 constexpr DefaultRule kFailover{
-    "with replicas, from the rules `FOURTH` on; at most a stated `end_ms`", time_for_failover};
+    "with replicas; at most a stated `end_ms`", time_for_failover};
 
 using enum DefaultScope;
 
@@ -226,8 +199,8 @@ constexpr DefaultRow kDefaultTable[] = {
     // Without any set-up, the faults would not wait for the services that depend on others.
     {kCompose, "setup", "true"},
     {kCompose, "limits.setup_ms", "", &kStartPeriods},
-    {kCompose, "options.data.file_system", "ext4", &kIfPresentRules},
-    {kCompose, "options.data.durable_first_start", "true", &kIfPresentRules},
+    {kCompose, "options.data.file_system", "ext4"},
+    {kCompose, "options.data.durable_first_start", "true"},
 
     {kComposeWithoutKit, "faults.after_setup", "true"},
     {kComposeWithoutKit, "faults.end_ms", "12000", &kEndOfCompose},
@@ -242,8 +215,8 @@ constexpr DefaultRow kDefaultTable[] = {
     {kComposeWithoutKit, "limits.settle_ms", "30000", &kIfNoClients},
     {kComposeWithoutKit, "limits.settle_early", "true", &kIfNoClients},
 
-    {kVaried, "workload.bursts", "4", &kIfPresentRules},
-    {kVaried, "workload.operator_percent", "30", &kIfPresentRules},
+    {kVaried, "workload.bursts", "4"},
+    {kVaried, "workload.operator_percent", "30"},
 
     {kHttp, "workload.operations", "120"},
     {kHttp, "workload.keys", "2"},
@@ -263,7 +236,7 @@ constexpr DefaultRow kDefaultTable[] = {
     {kKit, "limits.finish_ms", "", &kFinalReads},
     {kKit, "limits.early_final_ms", "", &kEarlyFinalTurns},
     {kKit, "options.data.file_system", "ext4"},
-    {kKit, "options.data.durable_first_start", "true", &kIfProtectable},
+    {kKit, "options.data.durable_first_start", "true"},
     {kKit, "faults.after_setup", "true"},
     {kKit, "faults.end_ms", "12000", &kAfterBegin},
     {kKit, "faults.defaults", "true", &kIfNoDoses},

@@ -38,6 +38,7 @@ struct Draft {
     bool has_only_tests = false;                  // the file has `tests`, and no `clients`
     bool lacks_env_file = false;                  // see LoadedScenario
     std::vector<examples::ServicePorts> ports = {};
+    uint64_t written = 0;  // see Project
   };
 
   // True if the file or a setting gives `field` a value, even 0, false or an empty list.

@@ -12,6 +12,8 @@
 #include "sim/programs/requests/example_scenario.h"
 #include "sim/programs/requests/files/headers.h"
 #include "sim/programs/requests/files/request_files.h"
+#include "sim/core/hash.h"
+#include "sim/explore/reproducer/replay/manifest.h"
 
 namespace seedbed {
 namespace {
@@ -129,6 +131,15 @@ void require_valid_examples(const Draft& draft) {
   require_example_range(draft, "wait_ms", found->wait_ms(), kMaxExampleMs);
   require_example_range(draft, "max_repeats", found->max_repeats(), kMaxRepeats);
   if (found->has_trial()) require_valid_trial(draft, found->trial());
+}
+
+uint64_t digest_of_request_files(const Draft& draft) {
+  const examples::Examples* const found = examples::examples_of(draft.scenario);
+  if (found == nullptr) return 0;
+  uint64_t digest = 0;
+  for (const std::string& name : found->file())
+    digest = hash_bytes(digest_of_file(draft.folder / name), digest);
+  return digest;
 }
 
 std::vector<std::string> left_out_requests(const Scenario& scenario) {

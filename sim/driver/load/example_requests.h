@@ -21,4 +21,7 @@ void require_valid_examples(const Draft& draft);
 // Why requests of the files are missing, in sentences.
 std::vector<std::string> left_out_requests(const Scenario& scenario);
 
+// Of the contents of the files of requests that `draft` names; 0 without any.
+uint64_t digest_of_request_files(const Draft& draft);
+
 }  // namespace seedbed

@@ -19,6 +19,11 @@ void note_input(const std::string& path) {
   if (!error) inputs_of_command().insert(file);
 }
 
+void forget_input(const std::string& path) {
+  std::error_code ignored;
+  inputs_of_command().erase(std::filesystem::canonical(path, ignored));
+}
+
 bool is_noted_input(const std::string& path) {
   std::error_code ignored;
   return inputs_of_command().contains(std::filesystem::canonical(path, ignored));

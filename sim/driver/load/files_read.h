@@ -6,6 +6,8 @@
 namespace seedbed {
 
 void note_input(const std::string& path);
+// For a file that the user has asked to change.
+void forget_input(const std::string& path);
 // Follows links.
 bool is_noted_input(const std::string& path);
 

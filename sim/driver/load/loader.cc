@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <memory>
 #include <utility>
+#include <algorithm>
 
 #include "sim/core/check.h"
 #include "sim/core/join.h"
@@ -17,7 +18,6 @@
 #include "sim/driver/load/readers.h"
 #include "sim/driver/load/settings.h"
 #include "sim/explore/campaign/detection.h"
-#include "sim/explore/reproducer/replay/recorded_rules.h"
 #include "sim/os/process/command.h"
 #include "sim/os/secrets/secrets.h"
 #include "sim/programs/compose/project.h"
@@ -31,6 +31,8 @@
 #include "sim/run/roles/program_roles.h"
 #include "sim/run/text/text_blocks.h"
 #include "sim/run/text/unvalidated_scenario.h"
+#include "sim/run/stored/retired_fields.h"
+#include "sim/driver/load/written_digest.h"
 
 namespace seedbed {
 namespace {
@@ -84,7 +86,7 @@ void validate_changed(const Scenario& scenario, const Draft& written, const Load
     if (const std::string* setting = setting_of_field(request.settings, field))
       return "--set " + *setting;
     if (request.command && field == "command") return "--command";
-    complete_draft(written, {.recorded = request.recorded});  // throws the file's own mistake
+    complete_draft(written, {});  // throws the file's own mistake
     return request.settings.empty() ? "--command"
                                     : "--set " + join_with(request.settings, " --set ");
   });
@@ -162,11 +164,11 @@ Draft read_draft(const ScenarioFile& file, const LoadRequest& request,
 LoadedScenario complete_draft(const Draft& draft, const LoadRequest& request) {
   Draft changed = draft;
   changed.scenario = deep_copy(draft.scenario);
-  if (request.recorded != nullptr) copy_rules(*request.recorded, changed.scenario);
   if (request.level) apply_level(*request.level, request, changed.scenario);
   const Adjustments adjustments = apply_settings(changed, request.settings);
   std::vector<std::string> optional_faults = complete(changed, adjustments);
   adjust(changed, request, adjustments);
+  drop_retired_fields(*changed.scenario.options);  // a setting may name one
   require_valid_examples(changed);
   if (request.command || !request.settings.empty()) {
     validate_changed(changed.scenario, draft, request);
@@ -188,6 +190,7 @@ LoadedScenario load_draft(const Draft& draft, const LoadRequest& request) {
   excuse_default_faults(scenario, loaded.optional_faults);
   note_obstacle(scenario);
   require_secrets(scenario);
+  if (subject_of(scenario).is_users_code) scenario.written = digest_of_written(draft, request);
   return loaded;
 }
 
@@ -197,6 +200,14 @@ void warn_of_doubts(const Scenario& scenario, const Draft& draft, const LoadRequ
     const bool is_typed = setting_of_field(request.settings, doubt.field) != nullptr;
     context.warn(
         fmt::format("{}: {}", is_typed ? "--set" : draft.place_of(doubt.field), doubt.what));
+  }
+  for (const std::string_view field : retired_fields()) {
+    const bool is_typed = std::ranges::any_of(request.settings, [&](const std::string& setting) {
+      return split_assignment(setting).path == field;
+    });
+    if (!is_typed && !draft.states(field)) continue;
+    context.warn(fmt::format("{}: {} no longer has an effect: remove it",
+                             is_typed ? "--set" : draft.place_of(field), field));
   }
   for (const std::string& sentence : left_out_requests(scenario)) context.warn(sentence);
 }

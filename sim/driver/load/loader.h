@@ -30,9 +30,6 @@ struct LoadRequest {
   bool images = false;
   bool clients_only = false;
   Variables made_up_secrets = {};  // defaults for the unset variables of a Compose file
-  // The scenario of the reproducer for which the file is loaded, or null. The result gets its
-  // rules, and so the defaults of its release.
-  const Scenario* recorded = nullptr;
 };
 
 struct LoadedScenario {

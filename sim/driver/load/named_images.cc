@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <filesystem>
-#include <sstream>
 #include <vector>
 
 #include "sim/core/check.h"
@@ -17,8 +16,6 @@
 
 namespace seedbed {
 namespace {
-
-constexpr std::string_view kImageLine = "# image ";
 
 void require_usable_image(const programs::ImagePlan& wanted, const programs::RolePlan& role) {
   const auto image = container::load_image(wanted.name);
@@ -73,25 +70,6 @@ std::map<std::string, std::string> image_digests(const Scenario& scenario) {
     }
   }
   return digests;
-}
-
-std::vector<std::string> changes_since_image_lines(const Scenario& scenario,
-                                                   std::string_view reproducer) {
-  const std::map<std::string, std::string> present = image_digests(scenario);
-  std::istringstream lines{std::string(reproducer)};
-  std::vector<std::string> changes;
-  for (std::string line; std::getline(lines, line);) {
-    if (!line.starts_with(kImageLine)) continue;
-    std::string recorded;
-    std::string role;
-    std::istringstream(line.substr(kImageLine.size())) >> recorded >> role;
-    const auto found = present.find(role);
-    if (found == present.end() || found->second == recorded) continue;
-    changes.push_back(
-        fmt::format("the image of {} is not what was recorded: its digest was {}, and is {}", role,
-                    recorded, found->second));
-  }
-  return changes;
 }
 
 }  // namespace seedbed

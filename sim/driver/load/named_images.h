@@ -20,9 +20,4 @@ std::optional<Objection> missing_image(const Scenario& scenario);
 // By role. An image that cannot be read is left out.
 std::map<std::string, std::string> image_digests(const Scenario& scenario);
 
-// A line for each image that differs from the one that the comments of `reproducer` name.
-// Reproducers without a manifest have such comments.
-std::vector<std::string> changes_since_image_lines(const Scenario& scenario,
-                                                   std::string_view reproducer);
-
 }  // namespace seedbed

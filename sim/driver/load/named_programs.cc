@@ -4,13 +4,10 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <fstream>
 #include <map>
-#include <sstream>
 #include <vector>
 
 #include "sim/core/check.h"
-#include "sim/core/hash.h"
 #include "sim/core/join.h"
 #include "sim/driver/load/named_images.h"
 #include "sim/driver/load/named_secrets.h"
@@ -29,9 +26,6 @@
 
 namespace seedbed {
 namespace {
-
-constexpr std::string_view kProgramLine = "# program ";
-constexpr size_t kHashDigits = 16;
 
 struct CommandOfRole {
   std::string field;
@@ -145,42 +139,6 @@ std::string complaint_about_test_template(const run::Scenario& data) {
   }
 }
 
-// The hashes of the files that commands and templates name, by the words that name them.
-std::map<std::string, std::string> hashes_of_named_files(const Scenario& scenario) {
-  const run::Scenario& data = scenario.data;
-  std::map<std::string, std::string> hashes;
-  const auto add = [&](const std::string& word, const std::filesystem::path& path) {
-    std::error_code ignored;
-    if (hashes.contains(plain(word)) || !is_regular_file(path, ignored)) return;
-    std::ifstream file(path, std::ios::binary);
-    std::string block(size_t{1} << 20, '\0');
-    uint64_t hash = 0;
-    while (file.read(block.data(), std::ssize(block)).gcount() > 0)
-      hash = quick_hash({block.data(), static_cast<size_t>(file.gcount())}, hash);
-    hashes[plain(word)] = fmt::format("{:0{}x}", hash, kHashDigits);
-  };
-  for (const CommandOfRole& named : commands_of_roles(data, roles_with_images(scenario))) {
-    const std::filesystem::path start = named.command.directory;
-    const std::vector<std::string> words = words_of(named.command);
-    for (const std::string& word : words) {
-      const std::string found = &word == words.data() ? executable_of(named, word) : word;
-      // A node has a /proc of its own.
-      if (!word.starts_with("/proc/"))
-        add(word, found == word ? start / word : std::filesystem::path(found));
-    }
-  }
-  for (const run::Role& role : data.role()) {
-    for (const run::RoleFile& file : role.file())
-      add(file.template_(), template_path(data, role, file));
-  }
-  if (data.test_template().empty() || !complaint_about_test_template(data).empty()) return hashes;
-  for (const TestTemplate& one : read_test_templates(test_template_folder(data))) {
-    for (const TestCommand& test : one.commands)
-      add(test.name, std::filesystem::path(one.folder) / words_of(test.command).front());
-  }
-  return hashes;
-}
-
 }  // namespace
 
 std::optional<Objection> missing_for_roles(const run::Scenario& data,
@@ -231,29 +189,6 @@ void require_servers(const Scenario& scenario, std::string_view file) {
   if (!subject_of(scenario).has_own_io) return;
   if (const std::optional<Objection> missing = missing_for_servers(scenario))
     throw ConfigError(file.empty() ? missing->what : fmt::format("{}: {}", file, missing->what));
-}
-
-std::vector<std::string> changes_since_hash_lines(const Scenario& scenario,
-                                                  std::string_view reproducer) {
-  if (!subject_of(scenario).has_own_io ||
-      reproducer.find("\n# The hashes of") == std::string_view::npos)
-    return {};
-  const std::map<std::string, std::string> present = hashes_of_named_files(scenario);
-  std::istringstream lines{std::string(reproducer)};
-  std::vector<std::string> changes = changes_since_image_lines(scenario, reproducer);
-  for (std::string line; std::getline(lines, line);) {
-    if (line.ends_with('\r')) line.pop_back();
-    if (!line.starts_with(kProgramLine) || line.size() <= kProgramLine.size() + kHashDigits)
-      continue;
-    const std::string recorded = line.substr(kProgramLine.size(), kHashDigits);
-    const std::string word = line.substr(kProgramLine.size() + kHashDigits + 1);
-    const auto found = present.find(word);
-    if (found != present.end() && found->second == recorded) continue;
-    changes.push_back(fmt::format("{} is not what was recorded: its hash was {}, and {}", word,
-                                  recorded,
-                                  found == present.end() ? "it is gone" : "is " + found->second));
-  }
-  return changes;
 }
 
 }  // namespace seedbed

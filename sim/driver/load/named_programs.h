@@ -21,11 +21,6 @@ std::optional<Objection> missing_for_servers(const Scenario& scenario);
 // Throws that as a ConfigError about `file`, if the scenario runs real servers.
 void require_servers(const Scenario& scenario, std::string_view file = {});
 
-// Before there were manifests, a reproducer named those files in comments, each with its hash.
-// Returns a sentence for each that differs from the one in the text of `reproducer`.
-std::vector<std::string> changes_since_hash_lines(const Scenario& scenario,
-                                                  std::string_view reproducer);
-
 // The first program or template of a role or a checker that cannot be used. With a `plan`, the
 // programs in images and mounts are not looked for.
 std::optional<Objection> missing_for_roles(const run::Scenario& data,

@@ -4,7 +4,6 @@
 #include <initializer_list>
 
 #include "sim/core/check.h"
-#include "sim/driver/load/completion.h"
 #include "sim/run/assignment.h"
 #include "sim/run/roles/composer_role.h"
 
@@ -32,8 +31,7 @@ const google::protobuf::FieldDescriptor* field_in_draft(const Draft& draft, std:
 }
 
 struct Stages {
-  bool changes_draft = false;
-  bool adjusts = false;
+  bool changes_draft = false;  // otherwise it adjusts the completed scenario
   bool changes_fault_schedule = false;
 };
 
@@ -42,7 +40,7 @@ Stages stages_of_setting(const Draft& draft, std::string_view path) {
   if (is_part_of(path, "options.kit")) return {.changes_draft = true};
   const bool is_of_schedule =
       is_part_of_any(path, {"faults.dose", "faults.end_ms", "faults.long_outage"});
-  const Stages adjustment{.adjusts = true, .changes_fault_schedule = is_of_schedule};
+  const Stages adjustment{.changes_fault_schedule = is_of_schedule};
   const google::protobuf::FieldDescriptor* const field = field_in_draft(draft, path);
   // Completion adds items to these lists, and a whole message replaces the defaults inside it.
   if (field == nullptr || is_part_of_any(path, {"faults.dose", "draw", "setting"}) ||
@@ -50,26 +48,16 @@ Stages stages_of_setting(const Draft& draft, std::string_view path) {
     return adjustment;
   // A path on the command line counts from the current folder, and not from that of the file.
   if (field->name() == "directory" || field->name() == "command") return adjustment;
-  if (!has_earlier_defaults(draft.scenario)) return {.changes_draft = true};
-
-  // Release 0.6.0 applied every setting last, and these also before some of its defaults.
-  const bool is_after_compose_defaults = path == "workload.vary" &&
-                                         draft.source == Draft::Source::kCompose &&
-                                         !draft.states("options.kit");
-  if (is_after_compose_defaults || !is_part_of_any(path, {"role", "limits", "workload", "history"}))
-    return adjustment;
-  return {.changes_draft = true, .adjusts = true};
+  return {.changes_draft = true};
 }
 
 // "faults.rate[slow_sync].permille" states "faults" and "faults.rate".
 void note_as_stated(Draft& draft, std::string_view path) {
-  // In release 0.6.0, no setting changed the defaults of JSON.
-  const bool counts_as_key = !has_earlier_defaults(draft.scenario);
   path = path.substr(0, path.find('['));
   for (size_t end = 0; end != std::string_view::npos;) {
     end = path.find('.', end + 1);
     draft.stated.emplace(path.substr(0, end));
-    if (counts_as_key) draft.json.keys.emplace(path.substr(0, end));
+    draft.json.keys.emplace(path.substr(0, end));
   }
 }
 
@@ -82,21 +70,16 @@ std::string_view path_of_setting(const std::string& setting) try {
 }  // namespace
 
 Adjustments apply_settings(Draft& draft, std::span<const std::string> settings) {
-  // The rules decide what the other settings do.
-  for (const std::string& setting : settings) {
-    if (path_of_setting(setting) == "options.supervision.rules")
-      assign_settings(draft.scenario, {&setting, 1});
-  }
   Adjustments adjustments;
   for (const std::string& setting : settings) {
     const std::string_view path = path_of_setting(setting);
     const Stages stages = stages_of_setting(draft, path);
-    CHECK(stages.changes_draft || stages.adjusts);
     if (stages.changes_draft) {
       assign_settings(draft.scenario, {&setting, 1});
       note_as_stated(draft, path);
+    } else {
+      adjustments.settings.push_back(setting);
     }
-    if (stages.adjusts) adjustments.settings.push_back(setting);
     adjustments.change_fault_schedule |= stages.changes_fault_schedule;
   }
   imply_composer(draft.scenario.data);

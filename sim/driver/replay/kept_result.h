@@ -23,6 +23,9 @@ struct KeptResult {
   bool is_unusable = false;   // its scenario is invalid, or a program is absent or cannot be built
   bool programs_changed = false;              // as far as is known
   bool has_other_programs = false;            // than a replay of the file would run
+  bool has_other_defaults = false;  // so the scenario differs, although the user has not changed it
+  // Another revision has recorded it, and its runs do not show whether its bug is fixed.
+  bool is_undecided_after_upgrade = false;
   std::string remark = {};                    // on its scenario
   std::vector<std::string> restored = {};     // the variables that got their recorded values
   std::vector<std::string> differences = {};  // lines on another failure, or on a doubtful pass

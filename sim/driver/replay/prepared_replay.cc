@@ -15,26 +15,12 @@
 #include "sim/driver/replay/present_scenario.h"
 #include "sim/explore/concealed_trace.h"
 #include "sim/explore/reproducer/replay/program_paths.h"
-#include "sim/explore/reproducer/replay/recorded_rules.h"
 #include "sim/explore/reproducer/replay/variables.h"
 #include "sim/os/secrets/secrets.h"
 #include "sim/run/plan/subject.h"
 
 namespace seedbed {
 namespace {
-
-// Earlier releases wrote the way to their own installation for the programs of a ready scenario.
-void find_ready_scenario(Reproducer& reproducer, const DriverContext& context) {
-  run::Scenario& data = reproducer.scenario.data;
-  const auto is_gone = [](const std::string& directory) {
-    std::error_code ignored;
-    return !directory.empty() && !std::filesystem::is_directory(directory, ignored);
-  };
-  const bool has_lost_roles = std::ranges::any_of(data.role(), is_gone, &run::Role::directory);
-  if (!reproducer.origin.by_name || !(has_lost_roles || is_gone(data.directory()))) return;
-  if (const auto present = present_scenario(reproducer, context))
-    copy_directories(present->scenario.data, data);
-}
 
 // A bundle's scenario has the texts of its templates, which would hide an edit of them.
 void use_present_templates(const run::Scenario& present, run::Scenario& packed) {
@@ -61,11 +47,9 @@ void turn_to_present_code(PreparedReplay& ready, const std::string& path,
     present = purpose.scenario ? purpose.scenario : present_scenario(reproducer, context);
   if (!present) {
     ready.remark = was_packed && reproducer.origin.hash == 0
-                       ? "this older bundle names no scenario file, so the present programs ran in "
-                         "the recorded scenario"
+                       ? "the bundle names no scenario file, so the present programs ran in the "
+                         "recorded scenario"
                        : remark_on_scenario(reproducer, context);
-    if (rebuilt == Rebuilt::kUnknownCommand)
-      ready.remark = "this older reproducer does not say how to build its test: run Cargo first";
     require_servers(reproducer.scenario);
     ready.present = reproducer.scenario;
     return;
@@ -74,7 +58,6 @@ void turn_to_present_code(PreparedReplay& ready, const std::string& path,
     ready.remark = "an env file is absent, so these variables have their recorded values: " +
                    join_with(names, ", ");
   ready.present = std::move(present->scenario);
-  copy_rules(reproducer.scenario, ready.present);
   if (was_packed) use_present_templates(ready.present.data, reproducer.scenario.data);
 }
 
@@ -148,7 +131,6 @@ PreparedReplay prepare_replay(const StoredReproducer& stored, const ReplayPurpos
   if (repeat == nullptr) {
     turn_to_present_code(ready, stored.path, std::get<TestPresentCode>(purpose), context);
   } else if (reproducer.bundle.empty()) {
-    find_ready_scenario(reproducer, context);
     choose_binary(ready, repeat->rebuilds, context);
   } else {
     use_bundle(reproducer.bundle, repeat->overlays, reproducer.scenario);
@@ -157,8 +139,6 @@ PreparedReplay prepare_replay(const StoredReproducer& stored, const ReplayPurpos
   note_real_files(reproducer.scenario, context);
   ready.restored = give_recorded_variables(reproducer.manifest, ready.present);
   reproducer.scenario.inputs = ready.present.inputs;
-  for (std::string& change : changes_since_hash_lines(ready.present, stored.text))
-    ready.known_changes.push_back(std::move(change));
   return ready;
 }
 

@@ -8,7 +8,6 @@
 #include "sim/core/check.h"
 #include "sim/explore/reproducer/replay/manifest.h"
 #include "sim/os/secrets/secrets.h"
-#include "sim/run/roles/program_roles.h"
 
 namespace seedbed {
 namespace {
@@ -22,7 +21,6 @@ LoadedScenario load_origin(const Reproducer& reproducer, const DriverContext& co
   const ScenarioOrigin& origin = reproducer.origin;
   const std::string& name = reproducer.scenario.name;
   LoadRequest request = request_of_stored_settings(origin.settings);
-  request.recorded = &reproducer.scenario;
   request.made_up_secrets = made_up_secrets_of(reproducer.scenario);
   // A private value that this machine lacks must not pass for an unset variable.
   for (const std::string& variable : referenced_secrets(to_text(reproducer.scenario)))
@@ -32,12 +30,6 @@ LoadedScenario load_origin(const Reproducer& reproducer, const DriverContext& co
   LoadedScenario present = load_scenario(file, request, context);
   present.scenario.name = name;
   return present;
-}
-
-std::vector<std::string> command_lines(const Scenario& scenario) {
-  std::vector<std::string> lines;
-  for (const NamedCommand& named : commands_of(scenario.data)) lines.push_back(named.command.line);
-  return lines;
 }
 
 // An env file that is not required may be absent without a trace.
@@ -62,26 +54,34 @@ std::optional<LoadedScenario> present_scenario(const Reproducer& reproducer,
 std::string remark_on_scenario(const Reproducer& reproducer, const DriverContext& context) {
   const ScenarioOrigin& origin = reproducer.origin;
   const std::string& name = origin.by_name ? reproducer.scenario.name : origin.file;
-  if (name.empty() || !reproducer.bundle.empty()) return "";
-  if (!can_be_found(origin)) {
-    if (origin.hash == 0) return "";
+  if (name.empty() || origin.hash == 0 || !reproducer.bundle.empty()) return "";
+  if (!can_be_found(origin))
     return fmt::format("the scenario {} is gone, so the recorded one was run", name);
-  }
   try {
     LoadedScenario loaded = load_origin(reproducer, context);
     replace_env_file(reproducer.scenario, loaded);
-    const Scenario& present = loaded.scenario;
-    if (origin.hash == 0 && command_lines(present) != command_lines(reproducer.scenario)) {
+    if (is_recorded_from(reproducer, loaded.scenario)) return "";
+    if (edit_of_scenario(reproducer, loaded.scenario, context) != ScenarioEdit::kEdited) {
       return fmt::format(
-          "the scenario {} has changed, or options replaced its commands; this older reproducer "
-          "does not say which, so the recorded commands were run. Record it again",
-          name);
+          "the scenario {} now gives other runs than the recorded one; `regress` runs both", name);
     }
-    if (origin.hash == 0 || origin.hash == hash_of_scenario(present)) return "";
   } catch (const ConfigError&) {
-    if (origin.hash == 0) return "";  // it may need options that the reproducer does not have
+    // It was valid when it was recorded.
   }
   return fmt::format("the scenario {} has changed; `regress` runs the present one", name);
+}
+
+bool is_of_this_seedbed(const Reproducer& reproducer, const DriverContext& context) {
+  return reproducer.revision == context.revision && !context.revision.empty() &&
+         context.revision != "unknown";
+}
+
+ScenarioEdit edit_of_scenario(const Reproducer& reproducer, const Scenario& present,
+                              const DriverContext& context) {
+  if (is_recorded_from(reproducer, present)) return ScenarioEdit::kNone;
+  if (is_of_this_seedbed(reproducer, context)) return ScenarioEdit::kEdited;  // it has our defaults
+  if (reproducer.origin.written == 0) return ScenarioEdit::kUnknown;
+  return reproducer.origin.written == present.written ? ScenarioEdit::kNone : ScenarioEdit::kEdited;
 }
 
 Variables made_up_secrets_of(const Scenario& scenario) {

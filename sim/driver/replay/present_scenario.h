@@ -20,6 +20,15 @@ std::optional<LoadedScenario> present_scenario(const Reproducer& reproducer,
 // Otherwise empty.
 std::string remark_on_scenario(const Reproducer& reproducer, const DriverContext& context);
 
+// False if another revision of Seedbed may have recorded it.
+bool is_of_this_seedbed(const Reproducer& reproducer, const DriverContext& context);
+
+// Whether the user has changed the scenario since the recording. Other defaults of Seedbed are no
+// such change. It is unknown if a reproducer of another revision has no ScenarioOrigin::written.
+enum class ScenarioEdit : uint8_t { kNone, kEdited, kUnknown };
+ScenarioEdit edit_of_scenario(const Reproducer& reproducer, const Scenario& present,
+                              const DriverContext& context);
+
 // The values that the programs of a Compose file get in place of secrets.
 Variables made_up_secrets_of(const Scenario& scenario);
 

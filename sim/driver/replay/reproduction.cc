@@ -35,9 +35,10 @@ bool add_other_causes(const Reproducer& reproducer, const RunResult& result,
   if (!reproducer.bundle.empty()) {
     for (std::string& gap : gaps_of_bundle(reproducer.scenario)) likely.push_back(std::move(gap));
   }
-  if (reproducer.revision != context.revision) {
-    (likely.empty() ? likely : differences.possible)
-        .push_back(fmt::format("it was recorded with revision {} of Seedbed", reproducer.revision));
+  const bool is_other_revision = reproducer.revision != context.revision;
+  if (is_other_revision) {
+    likely.insert(likely.begin(),
+                  fmt::format("it was recorded with revision {} of Seedbed", reproducer.revision));
   }
   if (likely.empty() && !reproducer.is_edited) {
     if (std::string doubt = doubt_about_rdrand(reproducer.scenario, result); !doubt.empty())
@@ -45,10 +46,10 @@ bool add_other_causes(const Reproducer& reproducer, const RunResult& result,
           .push_back(std::move(doubt));
   }
   const bool has_manifest = !reproducer.manifest.kernel().empty();
-  const bool inputs_differ = has_manifest ? !differences.is_empty() : differences.programs_changed;
+  const bool inputs_differ = is_other_revision || (has_manifest ? !differences.is_empty() : differences.programs_changed);
   if (reproducer.is_edited) likely.insert(likely.begin(), "the reproducer has been edited");
   if (!has_manifest && !differences.programs_changed)
-    differences.possible.emplace_back("this older reproducer has no manifest to compare with");
+    differences.possible.emplace_back("the reproducer has no manifest to compare with");
   return inputs_differ;
 }
 

@@ -13,7 +13,6 @@
 #include "sim/core/join.h"
 #include "sim/driver/examples/trials.h"
 #include "sim/driver/files/output_file.h"
-#include "sim/driver/load/completion.h"
 #include "sim/driver/outcome.h"
 #include "sim/report/text.h"
 #include "sim/run/plan/subject.h"
@@ -23,14 +22,6 @@ namespace seedbed {
 namespace {
 
 namespace fs = std::filesystem;
-
-LoadedScenario scenario_for_kept(const Reproducer& kept, const TestPlan& plan) {
-  const Scenario& present = plan.hunt.scenarios.front();
-  if (plan.load_with_earlier_defaults && has_earlier_defaults(kept.scenario) &&
-      !has_earlier_defaults(present))
-    return plan.load_with_earlier_defaults(kept.scenario);
-  return {.scenario = present, .lacks_env_file = plan.lacks_env_file};
-}
 
 void replay_kept_file(Cycle& cycle, const std::string& file, const TestPlan& plan,
                       TestResult& test) {
@@ -47,7 +38,7 @@ void replay_kept_file(Cycle& cycle, const std::string& file, const TestPlan& pla
   const auto guard = plan.guard(file);
   const bool is_command = is_of_exec(kept->reproducer.scenario);
   KeptOptions options;
-  if (!is_command) options.code.scenario = scenario_for_kept(kept->reproducer, plan);
+  if (!is_command) options.code.scenario = LoadedScenario{.scenario = present, .lacks_env_file = plan.lacks_env_file};
   const KeptResult judged = cycle.replay(*kept, options);
   const RegressionResult& result = judged.result;
   if (!judged.remark.empty()) test.warnings.push_back(fmt::format("{}: {}", file, judged.remark));
@@ -57,6 +48,8 @@ void replay_kept_file(Cycle& cycle, const std::string& file, const TestPlan& pla
                        kept->reproducer.scenario.mutant.empty() &&
                        classify(run.verdict) == SearchOutcome::kFinding;
   const bool failed = result.failing || is_back;
+  // `regress --renew` cannot find a scenario that a test generates.
+  const bool awaits_renewal = judged.is_undecided_after_upgrade && plan.origin.has_value();
   test.replays.push_back({.file = file,
                           .ok = result.ok,
                           .failed = failed,
@@ -75,9 +68,10 @@ void replay_kept_file(Cycle& cycle, const std::string& file, const TestPlan& pla
     test.source_of_failing =
         result.nearby_runs == 0 ? "a kept reproducer" : "near a kept reproducer";
     test.failing = result.failing.value_or(kept->reproducer);
-  } else if (!result.ok && is_command) {  // no hunt of this test makes up for it
+  } else if (!result.ok && (is_command || awaits_renewal)) {  // no hunt of this test makes up for it
     test.outcome = TestOutcome::kInconclusive;
     test.message = fmt::format("the kept reproducer {} has shown nothing: {}", file, result.what);
+    if (result.needs_renewal) test.message += "\n`regress --renew` fits it to the present code.";
   } else if (!result.ok) {
     test.warnings.push_back(fmt::format("the kept reproducer {} has shown nothing: {}{}", file,
                                         result.stale ? "it is stale; " : "", result.what));

@@ -35,9 +35,6 @@ struct TestPlan {
   std::optional<ScenarioOrigin> origin =
       {};                       // for new reproducers; none if the scenario is generated
   bool lacks_env_file = false;  // see LoadedScenario
-  // Loads the hunt's scenario again for a kept reproducer of an earlier release, whose scenario is
-  // the argument. Throws ConfigError.
-  std::function<LoadedScenario(const Scenario& recorded)> load_with_earlier_defaults = {};
   // Its result lives while code under test runs in this process, where it may print or crash.
   std::function<std::shared_ptr<void>(std::string_view subject)> guard = [](std::string_view) {
     return nullptr;

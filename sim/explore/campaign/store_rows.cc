@@ -7,7 +7,7 @@
 #include <map>
 #include <utility>
 
-#include "sim/check/compat/stored_sentence.h"
+#include "sim/run/stored/stored_sentence.h"
 #include "sim/core/check.h"
 #include "sim/core/hash.h"
 #include "sim/core/join.h"

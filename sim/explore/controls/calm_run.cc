@@ -116,7 +116,7 @@ explore::ControlRecord run_calmly(Runner& runner, const Scenario& scenario,
     }
     note_result(calm, again, options.revision);
     note_output(calm, again);
-    calm.origin.hash = hash_of_scenario(scenario);
+    note_origin(calm.origin, scenario);
     *record.mutable_failure() = report_of_calm_failure(again);
     record.mutable_failure()->set_reproducer(to_text(calm));
   }

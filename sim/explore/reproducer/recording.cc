@@ -11,7 +11,7 @@ Reproducer recording_of(const Runner& runner, const Scenario& scenario, const Ru
       .scenario = resolve(scenario, result.seed), .seed = result.seed, .script = runner.script()};
   note_result(reproducer, result, revision);
   note_output(reproducer, result);
-  if (subject_of(scenario).is_users_code) reproducer.origin.hash = hash_of_scenario(scenario);
+  if (subject_of(scenario).is_users_code) note_origin(reproducer.origin, scenario);
   return reproducer;
 }
 

@@ -59,7 +59,9 @@ RegressionResult check_regression(Runner& runner, const Reproducer& reproducer) 
   if (reproducer.scenario.mutant.empty()) {
     const bool checked = was_checked(planted, reproducer.check);
     result.ok = !broke_anything(planted) && !result.stale && checked;
-    result.what = broke_anything(planted)              ? "is back: " + finding(planted)
+    result.needs_renewal = !broke_anything(planted) && result.stale && checked;
+    result.what = broke_anything(planted) ? "is back: " + finding(planted)
+                  : result.needs_renewal  ? "no longer fits: no check fails, but a part of its script has not happened"
                   : checked                            ? "stays fixed"
                   : is_resource_limit(planted.run_end) ? planted.reason
                                                        : reproducer.check + " had nothing to judge";
@@ -78,6 +80,7 @@ RegressionResult check_regression(Runner& runner, const Reproducer& reproducer) 
     return result;
   }
   result.ok = !result.stale;
+  result.needs_renewal = result.stale;
   result.what =
       fmt::format("breaks {} with {}, and nothing without", check, reproducer.scenario.mutant);
   return result;

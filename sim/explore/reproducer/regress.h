@@ -40,6 +40,8 @@ struct RegressionResult {
   // `run` has the recorded schedule, with its stalls at the sites that their lines have now.
   bool has_moved_stalls = false;
   bool is_other_failure = false;  // `failing` does not show the recorded bug
+
+  bool needs_renewal = false;  // it is not ok only because the reproducer no longer fits
 };
 
 struct RegressionOptions {

@@ -10,7 +10,7 @@
 #include <set>
 #include <utility>
 
-#include "sim/check/compat/stored_sentence.h"
+#include "sim/run/stored/stored_sentence.h"
 #include "sim/core/check.h"
 #include "sim/core/hash.h"
 #include "sim/explore/reproducer.pb.h"
@@ -19,7 +19,6 @@
 #include "sim/explore/reproducer/replay/failure_identity.h"
 #include "sim/explore/reproducer/replay/manifest.h"
 #include "sim/explore/reproducer/replay/program_paths.h"
-#include "sim/explore/reproducer/replay/recorded_rules.h"
 #include "sim/explore/stored_diagnosis.h"
 #include "sim/explore/stored_scenario.h"
 #include "sim/os/secrets/gate.h"
@@ -29,11 +28,11 @@
 #include "sim/run/plan/clients_only.h"
 #include "sim/run/plan/requests.h"
 #include "sim/run/plan/subject.h"
-#include "sim/run/progress/patience.h"
 #include "sim/run/simulation.h"
 #include "sim/run/text/text_blocks.h"
 #include "sim/run/text_error.h"
 #include "sim/trace/frame.h"
+#include "sim/run/stored/absent_fields.h"
 
 namespace seedbed {
 namespace {
@@ -151,6 +150,7 @@ void write_origin(const ScenarioOrigin& origin, explore::Reproducer& head) {
   written.set_by_name(origin.by_name);
   written.mutable_set()->Assign(origin.settings.begin(), origin.settings.end());
   if (origin.hash != 0) written.set_hash(fmt::format("{:#018x}", origin.hash));
+  if (origin.written != 0) written.set_written(fmt::format("{:#018x}", origin.written));
 }
 
 ScenarioOrigin read_origin(const explore::Origin& origin, std::string_view place) {
@@ -161,7 +161,8 @@ ScenarioOrigin read_origin(const explore::Origin& origin, std::string_view place
       .hash = hash_from(origin.hash(), place, "origin.hash"),
       .build = origin.has_build() ? std::make_shared<explore::TestBuild>(origin.build()) : nullptr,
       .finding = origin.has_finding() ? std::make_shared<explore::ExecFinding>(origin.finding())
-                                      : nullptr};
+                                      : nullptr,
+.written = hash_from(origin.written(), place, "origin.written")};
 }
 
 // Of the script and the scenario in the text of a reproducer, without their white space.
@@ -187,6 +188,7 @@ std::string text_with_head(const Reproducer& reproducer, explore::Reproducer hea
     store(reproducer.diagnosis, head.mutable_diagnosis());
   head.set_passes_without(reproducer.passes_without);
   head.set_clients_only(is_clients_only(reproducer.scenario));
+  head.set_renewed(reproducer.is_renewed);
   write_origin(reproducer.origin, head);
   if (reproducer.trace_hash != 0 && reproducer.output.light_hash() == reproducer.trace_hash)
     *head.mutable_output() = reproducer.output;
@@ -211,7 +213,17 @@ uint64_t hash_of_scenario(const Scenario& scenario) {
   bare.data.clear_directory();
   for (run::Role& role : *bare.data.mutable_role()) role.clear_directory();
   for (run::CheckerProgram& checker : *bare.data.mutable_checker()) checker.clear_directory();
-  return hash_bytes(concealed_fields(text_without_rules(bare))) | 1;
+  return hash_bytes(concealed_fields(to_text(bare))) | 1;
+}
+
+void note_origin(ScenarioOrigin& origin, const Scenario& scenario) {
+  origin.hash = hash_of_scenario(scenario);
+  origin.written = scenario.written;
+}
+
+bool is_recorded_from(const Reproducer& reproducer, const Scenario& scenario) {
+  const uint64_t hash = hash_of_scenario(scenario);
+  return hash == reproducer.origin.hash || hash == hash_of_scenario(reproducer.scenario);
 }
 
 Reproducer record(Runner& runner, const Scenario& scenario, uint64_t seed,
@@ -240,6 +252,7 @@ void note_result(Reproducer& reproducer, const RunResult& result, std::string_vi
   reproducer.check = result.reason_check;
   reproducer.message = result.reason;
   reproducer.diagnosis = result.diagnosis;
+  reproducer.is_renewed = false;
 }
 
 std::string to_text(const Reproducer& reproducer) { return text_with_head(reproducer, {}); }
@@ -285,7 +298,8 @@ Reproducer parse_reproducer(std::string_view text, std::string_view place,
       .origin = read_origin(read.origin(), place),
       .output = read.output(),
       .manifest = read.manifest(),
-      .is_edited = read.has_manifest() && read.manifest().text() != digest_of_run_in(text)};
+      .is_edited = read.has_manifest() && read.manifest().text() != digest_of_run_in(text),
+.is_renewed = read.renewed()};
   if (subject_of(reproducer.scenario).is_users_code) {
     reproducer.diagnosis = read.has_diagnosis()
                                ? from_wire(read.diagnosis())
@@ -297,8 +311,7 @@ Reproducer parse_reproducer(std::string_view text, std::string_view place,
       reproducer.bundle = std::filesystem::path(place).parent_path() / read.bundle();
     }
   }
-  keep_recorded_rules(reproducer.scenario);
-  keep_rule_of_progress(reproducer.scenario);
+  fill_absent_limits(reproducer.scenario);
   if (!read.mutant().empty()) set_mutant(reproducer.scenario, read.mutant());
   if (read.clients_only()) keep_client_checks(reproducer.scenario);
   try {

@@ -29,12 +29,15 @@ struct ScenarioOrigin {
   bool by_name = false;                 // the scenario's name finds it from any directory
   std::vector<std::string> settings{};  // for set_fields()
   uint64_t hash = 0;                    // hash_of_scenario(); 0: it and `settings` are unknown
-  std::shared_ptr<const explore::TestBuild> build{};      // internal: null unless a suite built it
-  std::shared_ptr<const explore::ExecFinding> finding{};  // internal: null unless `exec` found it
+  std::shared_ptr<const explore::TestBuild> build{};      // null unless a suite built it
+  std::shared_ptr<const explore::ExecFinding> finding{};  // null unless `exec` found it
+  uint64_t written = 0;  // Scenario::written
 };
 
 // Of a scenario that is not resolved. It does not depend on directories, and is never 0.
 uint64_t hash_of_scenario(const Scenario& scenario);
+// Sets the two digests of `origin` to those of such a scenario.
+void note_origin(ScenarioOrigin& origin, const Scenario& scenario);
 
 struct Reproducer {
   Scenario scenario;  // resolved, with the mutant
@@ -54,10 +57,14 @@ struct Reproducer {
   trace::OutputDigest output{};
   Diagnosis diagnosis{};  // of `message`
   // Only of users' programs:
-  trace::Manifest manifest{};  // empty if an earlier release has written the file
+  trace::Manifest manifest{};  // may be empty
   bool is_edited = false;      // its script or scenario is not the one that was written
   std::string bundle{};        // the file that has its programs; empty: this machine
+  bool is_renewed = false;     // it was fitted to programs that no longer had its failure
 };
+
+// True if `scenario`, which is not resolved, gives the runs that it gave at the recording.
+bool is_recorded_from(const Reproducer& reproducer, const Scenario& scenario);
 
 // Runs the seed with every choice logged. `result`, if given, receives what came out.
 Reproducer record(Runner& runner, const Scenario& scenario, uint64_t seed,

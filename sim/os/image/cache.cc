@@ -189,8 +189,7 @@ void trim_cache(const std::function<std::set<std::string>()>& irreplaceable) {
   uint64_t total = 0;
   for (const fs::path& folder : cached_folders("")) {
     const std::string name = folder.filename();
-    // Releases up to 0.5.0 have kept the archive of each build.
-    if (name.starts_with(kUnfinishedPrefix) || name.starts_with("built-")) {
+    if (name.starts_with(kUnfinishedPrefix)) {
       remove_unless_locked(folder);
     } else {
       std::error_code ignored;

@@ -19,9 +19,6 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// Releases up to 0.5.0 have kept the archive of each name in such a folder.
-constexpr const char* kOldArchivePrefix = "fetched-";
-
 std::string entry_for(const char* prefix, const std::string& key) {
   return prefix + digits_of(digest_of(key));
 }
@@ -115,16 +112,12 @@ OfferedImage last_known_image(const std::string& name, const ConfigError& failur
     throw ConfigError(why);
   };
   const fs::path known = find_cached_folder(entry_for("name-", name));
-  const fs::path old = find_cached_folder(entry_for(kOldArchivePrefix, name));
-  if (known.empty() && old.empty()) fail({});
+  if (known.empty()) fail({});
   fmt::print(stderr,
              "warning: no tool finds the image {}, so the one that Seedbed last saw under "
              "that name runs. It may be out of date\n",
              name);
-  if (!known.empty()) return {stored_text(known / "id"), fail};
-  return {"", [old](const fs::path& folder) {
-            create_symlink(old / kArchiveName, folder / kArchiveName);
-          }};
+  return {stored_text(known / "id"), fail};
 }
 
 void remember_name(const std::string& name, const OfferedImage& offer) {
@@ -138,8 +131,6 @@ void remember_name(const std::string& name, const OfferedImage& offer) {
     fill(next.path());
     fs::rename(fs::path(next.path()) / "id", folder / "id");
   }
-  std::error_code ignored;
-  fs::remove_all(folder.parent_path() / entry_for(kOldArchivePrefix, name), ignored);
 }
 
 bool can_be_had_again(const std::string& name) {
@@ -153,8 +144,6 @@ bool can_be_had_again(const std::string& name) {
 
 std::set<std::string> irreplaceable_entries() {
   std::set<std::string> entries;
-  for (const fs::path& folder : cached_folders(kOldArchivePrefix))
-    entries.insert(folder.filename());
   for (const fs::path& folder : cached_folders("name-")) {
     if (can_be_had_again(stored_text(folder / "name"))) continue;
     const std::string image = entry_of_image(stored_text(folder / "id"));

@@ -49,7 +49,7 @@ std::vector<std::unique_ptr<Child>>& kept_children() {
 [[noreturn]] void fail_after_exit(const Spawned& process, const std::string& ending) {
   process.note_shortage_behind_end();
   require_no_shortage();
-  throw ChildFailure(ending, Cause::kExit);
+  throw ChildFailure(ending, Cause::kExit, "", process.process_end());
 }
 
 }  // namespace

@@ -53,11 +53,13 @@ struct ChildLimits {
 // The program died or exceeded a limit. what() is a verb phrase: "exited with status 1".
 class ChildFailure : public std::runtime_error {
  public:
-  explicit ChildFailure(const std::string& what, Cause why = Cause::kError, std::string lines = {})
-      : std::runtime_error(what), cause(why), output(std::move(lines)) {}
+  explicit ChildFailure(const std::string& what, Cause why = Cause::kError, std::string lines = {},
+                        std::string end = {})
+      : std::runtime_error(what), cause(why), output(std::move(lines)), process_end(std::move(end)) {}
 
   Cause cause;
-  std::string output;  // the program's last lines, if only the thrower has them
+  std::string output;       // the program's last lines, if only the thrower has them
+  std::string process_end;  // as in a Diagnosis; empty unless the program has ended
 };
 
 // The program polls, or wakes up by itself, so its threads never show the end of a step.

@@ -143,6 +143,11 @@ void Spawned::note_shortage_behind_end() const {
   if (is_temporary_folder_full()) note_shortage(Shortage::kSpace);
 }
 
+std::string Spawned::process_end() const {
+  const siginfo_t info = end_of_child(pid_);
+  return fmt::format("{} {}", info.si_code == CLD_EXITED ? "status" : "signal", info.si_status);
+}
+
 std::optional<std::string> Spawned::how_it_ended() const {
   const siginfo_t info = end_of_child(pid_);
   if (info.si_pid == 0) return std::nullopt;

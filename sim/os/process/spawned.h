@@ -38,6 +38,8 @@ class Spawned {
 
   // Returns a phrase such as "exited with status 1", or nothing while the child runs.
   std::optional<std::string> how_it_ended() const;
+  // "status 1" or "signal 11". The child must have ended.
+  std::string process_end() const;
   // True if it has exited with status 0.
   bool has_succeeded() const;
   // Call it once the child has failed. Nobody has seen its system calls, so this notes a shortage

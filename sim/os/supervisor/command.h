@@ -37,5 +37,7 @@ struct Command {
 
 // "exited with status 1", or "was killed by signal 11 (Segmentation fault)".
 std::string describe_status(int status);
+// For a Diagnosis: "status 1" or "signal 11"; empty without a status.
+std::string process_end_of(std::optional<int> status);
 
 }  // namespace seedbed::guest

@@ -75,7 +75,6 @@ class Stretch {
         !handle_any(with_traps([&] { return instruments_->before_stretch(thread_); })))
       return false;
     if (known.period > 0) return retry_loop(known);
-    if (!kernel_.options.rules.charges_for_work) return true;
     return handle_any(readings_.count_gaps([&] {
       return instruments_ == nullptr ? step_once(tracee_)
                                      : instruments_->step_without_visit(thread_);
@@ -116,7 +115,7 @@ class Stretch {
     }
     if (tracee_.is_at_call_entry()) {
       const SystemCall call = tracee_.registers().call();
-      if (changes_only_memory(call) && kernel_.options.rules.places_mappings &&
+      if (changes_only_memory(call) && 
           needs_placement(call))
         return place_mapping(call);
       if (changes_only_memory(call) && host_limits_memory()) return execute_memory_call();
@@ -265,16 +264,14 @@ class Stretch {
   }
 
   bool emulate_instruction() {
-    if (kernel_.options.rules.has_virtual_processor && answer_query(tracee_)) return true;
+    if (answer_query(tracee_)) return true;
     const std::string code = tracee_.read_available(tracee_.registers().instruction_pointer(), 3);
     // The counter runs at 1 GHz. It ticks only for instructions that read it.
     const Duration counter = kernel_.now() + kClockReadCost;
-    const auto emulated = tracee_.change_registers().emulate_instruction(code, counter.count());
-    if (emulated == Registers::Emulated::kCounter) {
-      kernel_.vdso.clock().pay_for_reading();
-      --kernel_.vdso.clock().reads_left;
-    }
-    return emulated != Registers::Emulated::kNothing;
+    if (!tracee_.change_registers().emulate_counter_reading(code, counter.count())) return false;
+    kernel_.vdso.clock().pay_for_reading();
+    --kernel_.vdso.clock().reads_left;
+    return true;
   }
 
   bool look_at_loop() {
@@ -311,7 +308,7 @@ class Stretch {
       SpinProbe probe = probe_within({.steps = kStepsOfProbeAfterSurvey});
       if (probe.stop || !probe.cycle.instructions.empty()) return probe;
     }
-    const bool reads_clock = kernel_.options.rules.charges_for_work &&
+    const bool reads_clock = 
                              read_clock_at_ >= Duration(step_limit(kernel_)) / kPartsOfStepLimit;
     if (is_overdue && reads_clock && !loop.waits) fail_as_untimed(kernel_, thread_);
     if (may_repeat && !loop.stop &&
@@ -325,7 +322,7 @@ class Stretch {
   bool retry_loop(const SpinState::Loop& loop) {
     if (loop.atomics > 0) {
       const bool goes_on = park_or_go_on(probe_within({.steps = 3 * loop.period}));
-      if (kernel_.options.rules.paces_retries_of_spins) delay_next_retry();
+      delay_next_retry();
       return goes_on;
     }
     if (thread_.spin_inputs.have_changed(tracee_)) return true;

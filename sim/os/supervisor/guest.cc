@@ -34,7 +34,7 @@ void join_world(Kernel& kernel, Port& port) {
   kernel.entropy = port.random_bits();
   kernel.vdso.clock().monotonic = {};
   kernel.vdso.clock().until_slow_reading =
-      kernel.options.rules.charges_for_work ? kReadingsPerSlowOne : INT64_MAX;
+      kReadingsPerSlowOne;
   kernel.synchronize_clock();
   kernel.advance_clock(kernel.options.start_delay);
   kernel.started = kernel.now();
@@ -82,6 +82,12 @@ bool prints_stacks_on_quit(const Kernel& kernel, const Process& process) {
 }
 
 }  // namespace
+
+std::string process_end_of(std::optional<int> status) {
+  if (!status) return "";
+  return WIFEXITED(*status) ? fmt::format("status {}", WEXITSTATUS(*status))
+                            : fmt::format("signal {}", WTERMSIG(*status));
+}
 
 std::string describe_status(int status) {
   if (WIFEXITED(status)) return fmt::format("exited with status {}", WEXITSTATUS(status));
@@ -179,8 +185,9 @@ std::optional<Duration> Guest::run(Port& port, Until until) {
     note_host_error(error.code().value());
     throw ChildFailure(fmt::format("could not be supervised ({})", error.what()));
   }
-  if (wait != Duration::zero() && kernel_->output->writer_closed)
-    throw ChildFailure(describe_end(kernel_->exit_status), Cause::kExit);
+  if (wait != Duration::zero() && kernel_->output->writer_closed) {
+    throw ChildFailure(describe_end(kernel_->exit_status), Cause::kExit, "", process_end_of(kernel_->exit_status));
+  }
   is_idle_ = !wait;
   if (!wait) return std::nullopt;
   return now() + *wait;

@@ -24,7 +24,6 @@
 
 #include "sim/core/time.h"
 #include "sim/os/process/child.h"
-#include "sim/os/process/program_rules.h"
 #include "sim/os/supervisor/credentials.h"
 #include "sim/os/supervisor/epoch.h"
 #include "sim/os/supervisor/port.h"
@@ -71,7 +70,6 @@ struct GuestOptions {
   Duration wall_time_at_start = kWallTimeAtStart;
   bool finds_lock_cycles = false;  // run() throws Deadlock (deadlock.h)
   Duration min_sleep{};            // see Wait::slack
-  ProgramRules rules = kFourthRules;
   // The same for all incarnations of the machine; may be null.
   std::shared_ptr<RestartTemplate> restart_template = nullptr;
   ProcessOne process_one = ProcessOne::kPlaceholder;

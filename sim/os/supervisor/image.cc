@@ -75,8 +75,7 @@ void rewrite_auxiliary_vector(Kernel& kernel, Thread& thread, const Image& image
       case AT_GID: entry.a_un.a_val = who.group.real; break;
       case AT_EGID: entry.a_un.a_val = who.group.effective; break;
       default:
-        if (kernel.options.rules.has_virtual_processor)
-          entry.a_un.a_val = virtual_auxiliary_value(entry.a_type).value_or(entry.a_un.a_val);
+entry.a_un.a_val = virtual_auxiliary_value(entry.a_type).value_or(entry.a_un.a_val);
     }
     vector.append(reinterpret_cast<const char*>(&entry), sizeof(entry));
   } while (entry.a_type != AT_NULL);
@@ -279,10 +278,8 @@ int64_t load_image(Kernel& kernel, Thread& thread, const SystemCall& call, const
   if (image.loader)
     change_auxiliary_vector(thread, map_program(kernel, thread.tracee, image.file, *image.loader));
   thread.tracee.execute_at_entry_point(arch::call_that_traps_cpuid());
-  if (kernel.options.rules.has_virtual_processor) {
-    for (const CodeMapping& mapping : code_mappings_of(thread.tracee.id()))
-      trap_queries(thread.tracee, mapping);
-  }
+  for (const CodeMapping& mapping : code_mappings_of(thread.tracee.id()))
+    trap_queries(thread.tracee, mapping);
   thread.state = Thread::State::kReady;
   return 0;
 }
@@ -299,8 +296,7 @@ void start_command(Kernel& kernel, const ChildCommand& line,
   if (++kernel.commands_started == 1) kernel.instruments = Instruments::make(kernel);
   Launch how{.arguments = words_of(line),
              .vdso = kernel.vdso.descriptor(),
-             .has_instruments = kernel.instruments != nullptr,
-             .places_mappings = kernel.options.rules.places_mappings};
+             .has_instruments = kernel.instruments != nullptr};
   try {
     if (how.arguments.empty()) throw std::system_error(ENOENT, std::generic_category());
     const FileTree& files = *kernel.options.files;

@@ -79,7 +79,6 @@ std::optional<Deadline> deadline_of(const Kernel& kernel, const Wait& wait) {
   for (const auto& [age, other] : kernel.index.watched()) {
     if (other->wait.on_signal == Wait::OnSignal::kGoOn) return wait.deadline;
     if (!other->held_until) continue;
-    if (!kernel.options.rules.paces_polls_in_stalls) return wait.deadline;
     // The pauses of a poller double in the course of a stall.
     slack = std::clamp(wait.deadline->time - kernel.latest_hold, Duration::zero(), wait.slack);
   }
@@ -221,8 +220,7 @@ Thread* choose_thread(Kernel& kernel) {
     find_runnable_threads(kernel);
   }
   // A writer and a reader that waits for all its bytes can take many turns before either finishes.
-  while (runnable.empty() && std::exchange(kernel.has_moved_bytes, false) &&
-         kernel.options.rules.continues_transfers)
+  while (runnable.empty() && std::exchange(kernel.has_moved_bytes, false))
     find_runnable_threads(kernel);
   if (runnable.size() < 2) return runnable.empty() ? nullptr : runnable.begin()->second;
   if (Thread* const urgent = urgent_thread(kernel)) return urgent;
@@ -352,7 +350,7 @@ bool run_threads(Kernel& kernel, Thread* thread) {
       end_busy_slice(kernel);
       return false;
     }
-    if (kernel.now() >= end_of_turn && kernel.options.rules.charges_for_work) {
+    if (kernel.now() >= end_of_turn) {
       end_turn_of_work(kernel);
       return false;
     }

@@ -5,7 +5,6 @@
 #include <map>
 #include <sstream>
 
-#include "sim/check/compat/stored_sentence.h"
 #include "sim/check/payload.h"
 #include "sim/programs/checks/checks.h"
 #include "sim/programs/checks/records_view.h"
@@ -78,9 +77,7 @@ class ProgramRuns final : public RecordsCheck {
 
   Diagnosis diagnose(NodeId node, const Breakdown& breakdown) {
     Diagnosis diagnosis{
-        .cause = breakdown.cause, .role = run().role(node), .output = breakdown.output};
-    if (breakdown.cause == Cause::kExit || breakdown.cause == Cause::kPanic)
-      diagnosis.process_end = process_end_in(breakdown.what);
+        .cause = breakdown.cause, .role = run().role(node), .output = breakdown.output, .process_end = breakdown.process_end};
     if (diagnosis.process_end.empty()) return diagnosis;
     read_crash_report(breakdown.output, diagnosis);
     if (diagnosis.exception.empty() || !diagnosis.site.empty()) return diagnosis;

@@ -214,7 +214,7 @@ class UsersChecks final : public RecordsCheck {
     read_declarations(field(report, "declared"));
   }
 
-  // Up to release 0.6.0 a checker could use this field as it liked, so other forms are no mistake.
+  // A checker that does not use our library may have a field of this name in any other form.
   void read_declarations(const Json& declared) {
     if (!declared.is_object()) return;
     for (const auto& [name, place] : declared.items()) {

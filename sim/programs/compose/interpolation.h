@@ -26,6 +26,7 @@ struct Reading {
   SecretReplacements secrets{Variables()};
   PrivateValues private_values{};
   bool lacks_env_file = false;
+  uint64_t written = 0;  // see Project
 };
 
 // The variables that a text can use. The first that has a name counts. All must outlive

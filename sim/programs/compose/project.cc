@@ -10,6 +10,7 @@
 #include "sim/programs/compose/project_files.h"
 #include "sim/programs/compose/service_keys.h"
 #include "sim/programs/compose/text_file.h"
+#include "sim/core/hash.h"
 
 namespace seedbed::compose_file {
 namespace {
@@ -142,10 +143,12 @@ class ServiceReader {
         continue;
       }
       const std::string text = read_text_file(path, file.place, reading_.budget);
+      const bool is_tracked = reading_.private_values.is_public_file(path);
+      if (is_tracked) reading_.written = hash_bytes(text, reading_.written);
       read_env_file({.text = text,
                      .name = shown_path(path),
                      .is_raw = file["format"].text() == "raw",
-                     .is_tracked = reading_.private_values.is_public_file(path)},
+                     .is_tracked = is_tracked},
                     {&files_.variables, &own}, variables, reading_);
     }
     for (const Tree& variable : keys["environment"].entries()) variables.erase(variable.key);
@@ -249,6 +252,15 @@ class ServiceReader {
   std::set<std::string> active_;
 };
 
+// Empty if the service has no Dockerfile on this machine.
+std::string dockerfile_text_of(const Service& service) {
+  std::error_code ignored;
+  if (!service.build_context.starts_with('/') || !is_regular_file(dockerfile_of(service), ignored))
+    return "";
+  Budget budget;
+  return read_text_file(dockerfile_of(service), service.keys["build"].place, budget);
+}
+
 Project read_once(const std::vector<std::filesystem::path>& files, Variables environment,
                   Reading& reading) {
   for (auto& [name, value] : environment)
@@ -271,11 +283,19 @@ Project read_once(const std::vector<std::filesystem::path>& files, Variables env
   project.made_up_secrets = reading.secrets.made_up();
   project.hidden_values = reading.private_values.hidden;
   project.lacks_env_file = reading.lacks_env_file;
+  project.written = reading.written;
+  for (const Service& service : project.services)
+    project.written = hash_bytes(dockerfile_text_of(service), project.written);
   project.warnings = std::move(reading.warnings);
   return project;
 }
 
 }  // namespace
+
+std::filesystem::path dockerfile_of(const Service& service) {
+  const Tree& name = service.keys["build"]["dockerfile"];
+  return std::filesystem::path(service.build_context) / (name.is_null() ? "Dockerfile" : name.text());
+}
 
 Project read_project(const std::vector<std::filesystem::path>& files,
                      const Variables& environment) {

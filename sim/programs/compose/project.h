@@ -65,7 +65,13 @@ struct Project {
   Variables made_up_secrets;    // see read_project_for_run()
   bool lacks_env_file = false;  // likewise
   Variables hidden_values;      // see PrivateValues
+  // A digest of the documents after their interpolation, of the env files that git tracks, and of
+  // the Dockerfiles. It depends neither on the project's folder nor on a secret.
+  uint64_t written = 0;
 };
+
+// Where the Dockerfile of a service with `build` is, unless it is inline.
+std::filesystem::path dockerfile_of(const Service& service);
 
 // True if the name ends in .yaml or .yml.
 inline bool is_compose_file(const std::filesystem::path& path) {

@@ -12,6 +12,7 @@
 #include "sim/programs/compose/merge.h"
 #include "sim/programs/compose/text_file.h"
 #include "sim/programs/compose/yaml_reader.h"
+#include "sim/core/hash.h"
 
 namespace seedbed::compose_file {
 namespace {
@@ -24,6 +25,12 @@ constexpr int kMaxChain = 16;  // of `include`, and of `extends`
 bool is_present(const fs::path& path) {
   std::error_code ignored;
   return fs::is_regular_file(path, ignored);
+}
+
+uint64_t digest_of_tree(const Tree& tree, uint64_t digest) {
+  digest = hash_bytes(tree.key + ":" + (tree.is_scalar() ? masked(tree.text()) : ""), digest);
+  for (const Tree& child : tree.children()) digest = digest_of_tree(child, digest);
+  return mix(digest, tree.children().size());
 }
 
 // `outer`, and the variables of `files` that it lacks. Without files, those of `folder`/.env.
@@ -120,6 +127,7 @@ class ProjectReader {
   void resolve(Tree& document, const PathBase& base) {
     document.require_keys("version name include services networks volumes secrets configs models");
     interpolate(document, {&variables_}, reading_);
+    reading_.written = digest_of_tree(document, reading_.written);
     expand_short_syntax(document, base);
   }
 

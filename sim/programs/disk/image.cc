@@ -41,7 +41,7 @@ void run_image_command(const ChildCommand& options, const guest::GuestOptions& n
   if (output.empty()) output = command.output->unread();
   output.remove_prefix(output.size() - std::min(output.size(), kMaxShownImageOutput));
   throw ChildFailure(result.describe_end(), command.status ? Cause::kExit : Cause::kLateSetup,
-                     one_line(output, kMaxShownImageOutput));
+                     one_line(output, kMaxShownImageOutput), guest::process_end_of(command.status));
 }
 
 void add_to_image(const guest::FileTree& files, const std::string& path, guest::DataImage& image) {
@@ -74,8 +74,7 @@ guest::DataImage make_image(const ChildCommand& command, const guest::GuestOptio
   run_image_command(command, {.limits = node.limits,
                               .files = files,
                               .log = log,
-                              .credentials = node.credentials,
-                              .rules = node.rules});
+                              .credentials = node.credentials});
   // Linux itself opens the first executable, its interpreter, and the loaders of all programs.
   for (const std::string& path : log->inputs()) inputs.note_with_loader(path);
   guest::DataImage image;
@@ -89,7 +88,7 @@ guest::DataImage make_image(const ChildCommand& command, const guest::GuestOptio
 std::string key_of_image(const ChildCommand& command, const guest::GuestOptions& node) {
   const guest::Credentials& user = node.credentials;
   std::string key =
-      fmt::format("{} {} {} {} {} {}", user.user.effective, user.group.effective, node.rules.number,
+      fmt::format("{} {} {} {} {}", user.user.effective, user.group.effective,
                   node.limits.step.count(), node.limits.memory_bytes, node.limits.output_bytes);
   if (const auto& closed = node.files->closed())
     key += fmt::format(" closed {} {}", closed->project, join_with(closed->passed, " "));
@@ -145,7 +144,7 @@ std::shared_ptr<const guest::DataImage> image_made_by(const ChildCommand& comman
   } catch (const ChildFailure& failure) {
     throw ChildFailure(
         fmt::format("has no data directory: `{}` {}", one_line(command.line, 60), failure.what()),
-        failure.cause, failure.output);
+        failure.cause, failure.output, failure.process_end);
   }
   return image;
 }

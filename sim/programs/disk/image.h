@@ -10,7 +10,7 @@
 
 namespace seedbed::programs {
 
-// The data directory after `command` has run, with the limits, user and rules of `node`. This
+// The data directory after `command` has run, with the limits and the user of `node`. This
 // process and the user's cache keep the result. Takes no virtual time. Throws ChildFailure if the
 // command fails.
 std::shared_ptr<const guest::DataImage> image_made_by(const ChildCommand& command,

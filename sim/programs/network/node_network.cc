@@ -165,7 +165,7 @@ bool NodeNetwork::loses_reply(const net::Packet& packet, NodeId to) {
   if (lost_replies_.is_silenced(packet)) return true;
   const std::optional<uint32_t> fault = lost_replies_.lose(packet, to);
   if (!fault) return false;
-  const size_t arriving = cuts_replies_ ? lost_replies_.arriving_bytes(packet, *fault) : 0;
+  const size_t arriving = lost_replies_.arriving_bytes(packet, *fault);
   if (arriving > 0) {
     net::Packet head = packet;
     head.bytes.resize(arriving);

@@ -45,8 +45,6 @@ class NodeNetwork {
   NodeNetwork& operator=(const NodeNetwork&) = delete;
 
   void configure(guest::GuestOptions& options) const { options.network = stack_; }
-  // See ProgramRules::cuts_replies.
-  void cut_replies() { cuts_replies_ = true; }
   // Lets `gate` decide about the segments of this node.
   void use_gate(std::shared_ptr<SegmentGate> gate) { gate_ = std::move(gate); }
   // Sends what the program has written. Nothing is sent between a run of the program and this call.
@@ -78,7 +76,6 @@ class NodeNetwork {
   LostReplies lost_replies_;
   HttpErrors http_errors_;
   std::shared_ptr<ProgramCounts> counts_;
-  bool cuts_replies_ = false;
   std::shared_ptr<SegmentGate> gate_;  // may be null
   // What the gate holds, by connection. A node has only one end of a connection to another node.
   std::map<uint64_t, std::vector<guest::net::Packet>> held_;

@@ -4,7 +4,7 @@
 
 #include <utility>
 
-#include "sim/check/compat/stored_sentence.h"
+#include "sim/run/stored/stored_sentence.h"
 #include "sim/os/process/host_limits.h"
 #include "sim/os/process/inspection.h"
 #include "sim/os/process/stderr_summary.h"
@@ -25,7 +25,8 @@ Breakdown breakdown_of(const ChildFailure& failure) {
           .cause = failure.cause,
           .what = failure.what(),
           .output = failure.output,
-          .threads = deadlock == nullptr ? "" : deadlock->threads};
+          .threads = deadlock == nullptr ? "" : deadlock->threads,
+.process_end = failure.process_end};
 }
 
 Breakdown bad_output(std::string what, std::string due) {

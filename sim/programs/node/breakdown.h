@@ -11,6 +11,7 @@
 #include "sim/check/payload.h"
 #include "sim/os/process/child.h"
 #include "sim/world/env.h"
+#include "sim/run/stored/stored_sentence.h"
 
 namespace seedbed::programs {
 
@@ -29,6 +30,7 @@ struct Breakdown {
   std::string output = {};   // the program's last lines, separated by newlines
   std::string due = {};      // the expected behaviour
   std::string threads = {};  // their waits and stacks; an event of its own precedes the probe
+  std::string process_end = {};  // as in a Diagnosis
 };
 
 // The names under which a protocol's traces hold the events of this layer.
@@ -52,7 +54,7 @@ void break_down(Env& env, const Dialect& dialect, const Breakdown& breakdown);
 // What follows the node's name in a report: ": `./server` exited with status 1; its stderr: ...".
 std::string predicate_of(const Breakdown& breakdown, const Dialect& dialect);
 
-// Sets the cause and the output of a breakdown from a trace of a release up to 0.4.0.
+// For a breakdown of a trace that has only its sentence: sets its cause and its output.
 void complete_stored_breakdown(Breakdown& breakdown);
 
 // The dialect whose probe is a `Wire`, with the fields of a Breakdown. `kKinds` has the wire's
@@ -78,6 +80,7 @@ struct WireDialect {
     probe.set_what(breakdown.what);
     probe.set_output(breakdown.output);
     probe.set_due(breakdown.due);
+    probe.set_process_end(breakdown.process_end);
     // Bypasses Env, which drops probes once a crash has been triggered in this step.
     const MessageType& type = message_type<Wire>();
     env.scheduler().stream().emit({.kind = EventKind::kProbe,
@@ -96,8 +99,10 @@ struct WireDialect {
                         .command = probe->command(),
                         .what = probe->what(),
                         .output = probe->output(),
-                        .due = probe->due()};
+                        .due = probe->due(),
+.process_end = probe->process_end()};
     if (probe->cause().empty()) complete_stored_breakdown(breakdown);
+    if (!probe->has_process_end()) breakdown.process_end = process_end_in(breakdown.what);
     return breakdown;
   }
 };

@@ -31,7 +31,6 @@
 #include "sim/programs/node/stall_settings.h"
 #include "sim/programs/node/supervision.h"
 #include "sim/programs/node/thread_hold.h"
-#include "sim/programs/plan/rules_of.h"
 #include "sim/programs/records/values.h"
 #include "sim/run/attempts.h"
 #include "sim/run/plan/nodes.h"
@@ -169,7 +168,7 @@ Machine::Machine(Env& env, const Setup& setup, std::shared_ptr<SharedRun> run)
   const auto stalls = stall_settings_of(env.self(), *setup.scenario, run_->options.supervision);
   port_.enable_stalls(
       plan_for_tests(draw_stall_plan(env.scheduler().choices(), stalls), setup),
-      time_for_stalls(env.scheduler(), setup, begin_of_stalls(stalls, *setup.scenario)));
+      time_for_stalls(env.scheduler(), setup, begin_of_stalls(*setup.scenario)));
   if (has_thread_hold(setup, env.self())) port_.enable_hold(setup.views->get<ThreadHold>());
   if (FunctionFaults* const faults = setup.views->get<ProgramFaults>()->functions;
       faults != nullptr && !role().client())
@@ -177,7 +176,6 @@ Machine::Machine(Env& env, const Setup& setup, std::shared_ptr<SharedRun> run)
   if (plan_.container) host_name_ = hostname_of_container(plan_, env.self());
   network_.emplace(env, setup, role_host_names(setup, run_->plan), host_name_, run_->orphans,
                    [this] { pacer_.wake(); });
-  if (rules().cuts_replies) network_->cut_replies();
   network_->use_gate(run_->gate);
   disk_.emplace(env, disk_of_node(*run_->options.data, *this), [this] { pacer_.wake(); });
   for_debugger_.emplace(env.scheduler(), env.self(), [this] {
@@ -270,7 +268,7 @@ void Machine::add_container(guest::GuestOptions& options) {
   if (!plan_.container) return;
   options.resource_limits = plan_.container->resource_limits;
   options.has_no_new_privileges = plan_.container->has_no_new_privileges;
-  if (!plan_.container->is_stand_in && rules().has_process_one)
+  if (!plan_.container->is_stand_in)
     options.process_one = plan_.container->has_init ? guest::ProcessOne::kDockerInit
                                                     : guest::ProcessOne::kMainProcess;
 }
@@ -382,9 +380,9 @@ std::string Machine::filled(std::string_view text) const {
 
 void Machine::log(std::string_view line, std::optional<bool> leads) {
   run_->show(name_, line);
-  const bool must_stay = leads.has_value() && rules().keeps_notes_of_leaders;
+  const bool must_stay = leads.has_value();
   if (logged_bytes_ > kMaxLogBytes && !must_stay) return;
-  logged_bytes_ += rules().limits_output ? std::max(line.size(), kMinLogLineBytes) : line.size();
+  logged_bytes_ += std::max(line.size(), kMinLogLineBytes);
   world::LogLine entry;
   entry.set_text(std::string(logged_bytes_ > kMaxLogBytes && !must_stay ? kEndOfLongLog : line));
   if (leads) entry.set_leads(*leads);
@@ -490,21 +488,20 @@ bool Machine::logs_output_of(const Job& job) const {
 void Machine::limit_output() {
   const uint64_t limit =
       std::max<uint64_t>(kMaxBytesWithoutWait, run_->options.limits.output_bytes);
-  if (printed_without_wait_ > limit && rules().limits_output) {
+  if (printed_without_wait_ > limit) {
     throw ChildFailure(fmt::format("printed more than {} MiB without waiting", limit >> 20),
                        Cause::kFlood);
   }
   if (!pacer_.next_timer || *pacer_.next_timer > guest_->now()) printed_without_wait_ = 0;
 }
 
-const ProgramRules& Machine::rules() const { return rules_of(run_->options.supervision); }
 
 // Returns true if a job has changed its status or Job::output.
 bool Machine::update_jobs() {
   if (after_slice) after_slice();
   for (const MountWatch::Finding& use : run_->mounts.take_findings())
     reach_with_detail(env_, use.probe, use.sentence);
-  if (network_ && rules().reports_certificates) {
+  if (network_) {
     for (const std::string& remark : run_->certificates.take_findings())
       reach_with_detail(env_, kInvalidCertificateProbe, remark);
   }

@@ -18,7 +18,6 @@
 #include <vector>
 
 #include "sim/os/process/node_programs.h"
-#include "sim/os/process/program_rules.h"
 #include "sim/os/supervisor/command.h"
 #include "sim/os/supervisor/guest.h"
 #include "sim/programs/disk/node_disk.h"
@@ -123,7 +122,6 @@ class Machine {
   Env& env() const { return env_; }
   const Setup& setup() const { return setup_; }
   const RolePlan& plan() const { return plan_; }
-  const ProgramRules& rules() const;
   const run::Role& role() const { return *plan_.own; }
   // The line that starts the role's server or client. With an image, `command` may be empty.
   std::string line_of_program(const std::string& command) const;

@@ -31,7 +31,8 @@ Breakdown breakdown_of(const Job& job) {
   return {.cause = Cause::kExit,
           .command = one_line(job.options.line, kShownCommandBytes),
           .what = job.status ? guest::describe_status(*job.status) : "did not end",
-          .output = job.output_summary()};
+          .output = job.output_summary(),
+          .process_end = guest::process_end_of(job.status)};
 }
 
 void run_setup_command(Machine& machine, JobOptions options) {
@@ -101,7 +102,7 @@ void await_readiness(Machine& machine, const Job* program) {
 void await_listening(Machine& machine, const Job* program) {
   constexpr Duration kPatience = 30s;
   const std::optional<ContainerPlan>& container = machine.plan().container;
-  if (!container || !container->has_ports || !machine.rules().paces_starts ||
+  if (!container || !container->has_ports ||
       has_health_check(machine) || machine.role().client())
     return;
   Env& env = machine.env();
@@ -195,7 +196,7 @@ void announce_when_ready(Machine& machine, const Job* program) {
   if (!is_setting_up(machine)) return;
   if (has_health_check(machine)) await_readiness(machine, program);
   await_listening(machine, program);
-  if (has_health_check(machine) || !machine.rules().protects_each_first_start)
+  if (has_health_check(machine))
     end_first_start(machine);
   machine.shared().nodes[machine.env().self()].is_ready = true;
   if (has_health_check(machine))

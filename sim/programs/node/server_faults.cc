@@ -71,7 +71,6 @@ ServerFaults::ServerFaults(Machine& machine, const std::shared_ptr<Job>& server)
       self_(machine.env().self()),
       faults_(machine.setup().views->get<ProgramFaults>()) {
   faults_->servers[self_] = this;
-  faults_->cuts_power_of_stopped = machine.rules().cuts_power_of_stopped;
 }
 
 ServerFaults::~ServerFaults() {

@@ -114,7 +114,7 @@ void await_dependencies(Machine& machine) {
   const RolePlan& role = machine.plan();
   const bool follows_start = std::ranges::count(role.depends_on, Condition::kStarted,
                                                 &RolePlan::Dependency::condition) > 0;
-  if (follows_start && role.container && machine.rules().paces_starts &&
+  if (follows_start && role.container &&
       number(machine.env().incarnation()) == 1)
     machine.env().sleep(kTimeToStartContainer);
 }
@@ -157,8 +157,7 @@ bool Restarts::has_policy() const { return machine_.plan().restart != RolePlan::
 bool Restarts::await_restart(const Job& server, Duration lifetime) {
   count_exit(machine_, server);
   const RolePlan& service = machine_.plan();
-  const bool is_job = service.container && service.restart != RolePlan::Restart::kAlways &&
-                      machine_.rules().keeps_jobs_finished;
+  const bool is_job = service.container && service.restart != RolePlan::Restart::kAlways;
   if (server.succeeded() && (is_job || is_awaited(machine_, Condition::kCompleted))) {
     state_of(machine_).has_completed = true;
     machine_.shared().node_got_ready.notify_all();
@@ -174,7 +173,7 @@ bool Restarts::await_restart(const Job& server, Duration lifetime) {
   machine_.log(fmt::format("(the program {}, and restarts in {} ms)",
                            guest::describe_status(*server.status), delay_ / 1ms));
   reach(machine_.env(), kRestartProbe);
-  if (!server.succeeded() && machine_.rules().explains_exits) report_hidden_crash(machine_, server);
+  if (!server.succeeded()) report_hidden_crash(machine_, server);
   machine_.env().sleep(delay_);
   counts_of(machine_).life_began = machine_.env().scheduler().now();
   return true;
@@ -187,7 +186,7 @@ void watch_health(Machine& machine, const std::shared_ptr<Job>& server) {
     const Time healing = machine.shared().await_healing();
     if (machine.setup().clients.empty()) reach(env, kOnlyHealthProbe);
     // A process 1 without a handler stays healthy until its grace period is over.
-    while (machine.plan().container && machine.rules().has_process_one &&
+    while (machine.plan().container &&
            !machine.setup().views->get<ProgramFaults>()->restarts.empty())
       env.sleep(kHealthPause);
     if (!await_certain_membership(machine)) return emit_observation(env, kHealthEvent, {});

@@ -89,7 +89,8 @@ class ServerHost final : public Process, public SocketOwner {
         machine_.break_down({.cause = Cause::kPanic,
                              .what = "panicked: it " + guest::describe_status(*server_->status),
                              .output = server_->output_summary(),
-                             .due = "an error or an orderly exit, as options.forbid_panics asks"});
+                             .due = "an error or an orderly exit, as options.forbid_panics asks",
+.process_end = guest::process_end_of(server_->status)});
       }
       if (await_restart_in_change(machine_, *server_)) continue;
       if (!restarts.await_restart(*server_, machine_.env().now() - begin)) break;

@@ -8,7 +8,6 @@
 
 #include "sim/core/join.h"
 #include "sim/programs/plan/options.pb.h"
-#include "sim/programs/plan/rules_of.h"
 #include "sim/run/plan/phases.h"
 #include "sim/run/roles/program_roles.h"
 #include "sim/run/roles/setup_phase.h"
@@ -90,7 +89,7 @@ StallPlan draw_stall_plan(Choices& choices, const maelstrom::wire::Supervision& 
   // A program repeats a few system calls in many states. Short stalls let a run try more states.
   plan.longest =
       plan.limit / (plan.kinds == kCalls ? one_of({1, 5, 50, 50, 50}) : one_of({1, 1, 5, 20}));
-  plan.joins = rules_of(settings).joins_stalls && one_of({0, 0, 1}) == 1;
+  plan.joins = one_of({0, 0, 1}) == 1;
   return plan;
 }
 
@@ -120,8 +119,8 @@ std::function<bool()> time_for_stalls(Scheduler& scheduler, const Setup& setup, 
 }
 
 // By the default time of the first fault, a short program has done all its work.
-Duration begin_of_stalls(const maelstrom::wire::Supervision& settings, const run::Scenario& data) {
-  return data.faults().has_begin_ms() && rules_of(settings).stalls_begin_with_faults
+Duration begin_of_stalls(const run::Scenario& data) {
+  return data.faults().has_begin_ms()
              ? faults_begin(data)
              : Duration::zero();
 }

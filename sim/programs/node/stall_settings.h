@@ -32,6 +32,6 @@ bool has_thread_hold(const Setup& setup, NodeId node);
 std::function<bool()> time_for_stalls(Scheduler& scheduler, const Setup& setup,
                                       Duration begin = {});
 // The `begin` of a scenario of servers.
-Duration begin_of_stalls(const maelstrom::wire::Supervision& settings, const run::Scenario& data);
+Duration begin_of_stalls(const run::Scenario& data);
 
 }  // namespace seedbed::programs

@@ -11,7 +11,6 @@
 #include "sim/os/supervisor/strace/strace.h"
 #include "sim/programs/node/stall_settings.h"
 #include "sim/programs/node/world_port.h"
-#include "sim/programs/plan/rules_of.h"
 #include "sim/run/roles/program_roles.h"
 #include "sim/run/roles/scenario_inputs.h"
 #include "sim/run/roles/start_date.h"
@@ -31,7 +30,6 @@ Supervision default_supervision() {
   settings.set_level(Supervision::AUTO);
   settings.set_switch_percent(5);
   settings.set_processors(4);
-  settings.set_rules(Supervision::FOURTH);
   return settings;
 }
 
@@ -41,11 +39,8 @@ std::optional<Objection> objection_to_supervision(const Supervision& settings,
     const std::string path = "options.supervision." + name;
     return Objection{path, path + what};
   };
-  if (!Supervision::Level_IsValid(settings.level()))
+  if (!Supervision::Level_IsValid(settings.level()) || settings.level() == Supervision::UNSET)
     return objection("level", " is none of AUTO, SUPERVISED, UNMODIFIED");
-  if (settings.level() == Supervision::LEGACY) return std::nullopt;
-  if (!Supervision::Rules_IsValid(settings.rules()))
-    return objection("rules", " is none of FIRST, SECOND, THIRD, FOURTH");
   if (const int percent = settings.switch_percent(); percent < 0 || percent > 100)
     return objection("switch_percent", fmt::format(" = {} is outside 0..100", percent));
   if (const int processors = settings.processors(); processors < 1 || processors > 64)
@@ -110,7 +105,6 @@ guest::GuestOptions guest_options(Env& env, const Supervision& settings, const S
   if (options.files->closed() == nullptr && options.files->root_files() == nullptr)
     options.files->close(closed_environment_of(settings, setup));
   options.min_sleep = std::chrono::microseconds(settings.min_sleep_us());
-  options.rules = rules_of(settings);
   options.log = run.log();
   if (setup != nullptr) options.wall_time_at_start = start_of_wall_clock(*setup->scenario);
   options.finds_lock_cycles = settings.stall_percent() > 0;

@@ -77,7 +77,7 @@ void complete_http_kit(servers::wire::Kit& kit, run::Scenario& data) {
   if (http.eventual() && history.consistency().empty()) history.set_consistency("eventual");
 }
 
-void pass_http_operations(const servers::wire::Kit& kit, int patience_ms, const ProgramRules& rules,
+void pass_http_operations(const servers::wire::Kit& kit, int patience_ms,
                           run::Role& clients) {
   const auto pass = [&](const char* field, const std::string& value) {
     if (value.empty()) return;
@@ -105,7 +105,6 @@ void pass_http_operations(const servers::wire::Kit& kit, int patience_ms, const 
   for (const std::string& line : http.header()) pass("header", line);
   for (const uint32_t status : http.unknown_status())
     pass("unknown_status", std::to_string(status));
-  pass("judges_replies", rules.judges_http_replies ? "true" : "");
 }
 
 }  // namespace seedbed::programs

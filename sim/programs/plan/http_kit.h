@@ -2,7 +2,6 @@
 // nodes/python/http_kit has the clients' program, and docs/reference/http.md the notation.
 #pragma once
 
-#include "sim/os/process/program_rules.h"
 #include "sim/programs/plan/options.pb.h"
 #include "sim/run/scenario.pb.h"
 
@@ -13,7 +12,7 @@ namespace seedbed::programs {
 void complete_http_kit(servers::wire::Kit& kit, run::Scenario& data);
 
 // Gives the clients a variable SEEDBED_HTTP_NUMBER for each field, with its name and its value.
-void pass_http_operations(const servers::wire::Kit& kit, int patience_ms, const ProgramRules& rules,
+void pass_http_operations(const servers::wire::Kit& kit, int patience_ms,
                           run::Role& clients);
 
 }  // namespace seedbed::programs

@@ -6,7 +6,6 @@
 #include "sim/core/check.h"
 #include "sim/core/strings.h"
 #include "sim/programs/plan/options.pb.h"
-#include "sim/programs/plan/rules_of.h"
 #include "sim/run/plan/phases.h"
 
 namespace seedbed::programs {
@@ -96,7 +95,7 @@ ContainerPlan plan_of_container(const servers::wire::Container& container) {
 
 // A command and a test template have no final turns, and declared losses are no delays.
 Duration patience_of(const run::Scenario& data, const Options& options) {
-  if (!rules_of(options.supervision()).looks_again || options.has_exec() ||
+  if (options.has_exec() ||
       !data.test_template().empty() || !options.lost_writes().empty())
     return {};
   return look_again_time(data);

@@ -13,7 +13,6 @@
 #include "sim/core/join.h"
 #include "sim/programs/plan/http_kit.h"
 #include "sim/programs/plan/program_plan.h"
-#include "sim/programs/plan/rules_of.h"
 #include "sim/run/roles/kit_role.h"
 #include "sim/run/roles/program_roles.h"
 #include "sim/run/suggest.h"
@@ -73,18 +72,16 @@ class KitExpansion {
     role.set_client(true);
     role.add_package("python3");
     if (!role.has_count()) role.set_count(static_cast<int32_t>(clients));
-    const ProgramRules& rules = rules_of(options_.supervision());
     if (kit_.has_http()) {
       role.set_command(fmt::format("{} -S /proc/seedbed/seedbed_http.py", python()));
       role.set_ends_setup(true);
-      return pass_http_operations(kit_, data_.limits().progress_ms(), rules, role);
+      return pass_http_operations(kit_, data_.limits().progress_ms(), role);
     }
     role.set_command(
         fmt::format("{} -S /proc/seedbed/{} workload={} role={} timeout_ms={} patience_ms={} "
-                    "redelivery_ms={}{}{} -- {}",
+                    "redelivery_ms={}{} -- {}",
                     python(), workload().program, kit_.workload(), kit_.role(), kit_.timeout_ms(),
                     data_.limits().progress_ms(), kit_.redelivery_ms(),
-                    rules.spreads_writes_of_kit ? " writes=spread" : "",
                     data_.workload().bursts() > 0 ? " bursts=yes" : "", kit_.adapter()));
   }
 

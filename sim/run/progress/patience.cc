@@ -44,11 +44,6 @@ Duration time_beyond_defaults(const google::protobuf::Message& options,
   return sum;
 }
 
-void default_rule_to(Scenario& scenario, bool follows) {
-  if (!subject_of(scenario).has_processes && !scenario.data.limits().has_follow_queues())
-    scenario.data.mutable_limits()->set_follow_queues(follows);
-}
-
 }  // namespace
 
 bool follows_queues(const Scenario& scenario) {
@@ -79,8 +74,9 @@ Duration patience_of(const Scenario& scenario, const Setup& setup) {
   return std::max(bound, bound / 2 + work + kExpiries * setup.longer_periods);
 }
 
-void record_rule_of_progress(Scenario& resolved) { default_rule_to(resolved, true); }
-
-void keep_rule_of_progress(Scenario& stored) { default_rule_to(stored, false); }
+void record_rule_of_progress(Scenario& resolved) {
+  if (!subject_of(resolved).has_processes && !resolved.data.limits().has_follow_queues())
+    resolved.data.mutable_limits()->set_follow_queues(true);
+}
 
 }  // namespace seedbed

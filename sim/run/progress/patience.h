@@ -20,7 +20,5 @@ Duration patience_of(const Scenario& scenario, const Setup& setup);
 
 // Writes limits.follow_queues into a scenario that a trace or a reproducer will store.
 void record_rule_of_progress(Scenario& resolved);
-// A stored scenario without that field is of an earlier release, and keeps its fixed deadlines.
-void keep_rule_of_progress(Scenario& stored);
 
 }  // namespace seedbed

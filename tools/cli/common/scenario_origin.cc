@@ -50,8 +50,8 @@ LoadRequest request_of_stored_options(std::string_view options) {
 ScenarioOrigin origin_of(const Selection& selection) {
   const Scenario& scenario = selection.scenario;
   if (!subject_of(scenario).is_users_code) return {};
-  ScenarioOrigin origin{.settings = stored_settings(selection.request),
-                        .hash = hash_of_scenario(scenario)};
+  ScenarioOrigin origin{.settings = stored_settings(selection.request)};
+  note_origin(origin, scenario);
   origin.by_name = selection.where == shell_word(scenario.name) && selection.file != scenario.name;
   // After a merge, the absolute path is that of another machine.
   const std::string& file = is_existing_file(scenario.name) ? scenario.name : selection.file;

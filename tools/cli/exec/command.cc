@@ -128,12 +128,6 @@ ExecReport exec_replay(const ExecArguments& arguments, const Context& context) {
   // `go test` builds its binary in a new folder each time.
   if (recorded.scenario.data.command() != recorded_command && !go_test_line(arguments.command, ""))
     changes.push_back("the recorded command was: " + recorded_command);
-  if (recorded.manifest.kernel().empty()) {
-    for (std::string& change :
-         changes_since_hash_lines(recorded.scenario, read_file(*arguments.replay))) {
-      if (std::ranges::count(changes, change) == 0) changes.push_back(std::move(change));
-    }
-  }
   Reproduction found = assess_replay(recorded, report.run->result, changes, context.driver());
   report.outcome = classify(report.run->result.verdict);
   found.restored = ready.restored;

@@ -16,7 +16,6 @@
 #include "sim/driver/files/output_file.h"
 #include "sim/explore/campaign/ledger.h"
 #include "sim/explore/controls/calm_run.h"
-#include "sim/explore/reproducer/replay/recorded_rules.h"
 #include "sim/explore/stored_scenario.h"
 #include "sim/os/secrets/secrets.h"
 #include "sim/report/text.h"
@@ -101,7 +100,6 @@ Selection selection_of(const explore::HuntPlan::Target& target, bool clients_onl
   selection.scenario = parse_stored_scenario(
       target.text(), target.name(), fmt::format("scenario {} in the stores", target.name()),
       context.protocols);
-  keep_recorded_rules(selection.scenario);
   if (!target.mutant().empty()) set_mutant(selection.scenario, target.mutant());
   if (clients_only) keep_client_checks(selection.scenario);
   return selection;

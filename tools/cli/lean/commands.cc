@@ -45,7 +45,7 @@ Draft read_json_file(const ScenarioFile&, const std::string&, const DriverContex
 
 // A text file of a protocol without programs has nothing to complete.
 std::vector<std::string> complete(Draft&, const Adjustments&) { return {}; }
-bool has_earlier_defaults(const Scenario&) { return false; }
+uint64_t digest_of_request_files(const Draft&) { return 0; }
 void require_valid_examples(const Draft&) {}
 std::vector<std::string> left_out_requests(const Scenario&) { return {}; }
 
@@ -64,6 +64,7 @@ Shrunk shrink_requests(const Reproducer&, const ShrinkOptions&, const DriverCont
 RegressionResult check_trial_regression(const Reproducer&, const Scenario&, const DriverContext&) {
   throw PartsNotLinked();
 }
+std::vector<std::string> renew_trial(Scenario&, const Scenario&) { throw PartsNotLinked(); }
 Scenario with_recorded_examples(const Scenario&, const Scenario&) { throw PartsNotLinked(); }
 
 int print_compose_project(const ComposeArguments&, const Context&) { throw PartsNotLinked(); }

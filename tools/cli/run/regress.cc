@@ -27,6 +27,7 @@
 #include "tools/cli/common/reproducers.h"
 #include "tools/cli/common/selection.h"
 #include "tools/cli/common/verb.h"
+#include "sim/driver/replay/renewal.h"
 
 namespace seedbed {
 namespace {
@@ -43,6 +44,8 @@ struct RegressRow : KeptResult {
   uint32_t nearby = 0;     // as the user has asked
   std::string recorded{};  // the file that --record has written
   std::chrono::milliseconds time{};
+  bool is_renewed = false;
+  std::vector<std::string> renewal{};  // what --renew has changed, or why it has not
 };
 
 // "ok", "stale", "failed" or "inconclusive". A stale reproducer of programs can be ok.
@@ -59,6 +62,7 @@ std::string what_was_run(const RegressRow& row) {
   if (!result.changed) return "";
   const std::string_view cause =
       result.scenario_changed ? "the scenario has changed: ran the present one"
+      : row.has_other_defaults ? "Seedbed has other defaults now: ran the present scenario"
       : row.programs_changed  ? "the program has changed: ran it"
                               : "the run is not the recorded one: ran the program";
   return fmt::format("{} with the recorded faults{}", cause,
@@ -74,6 +78,7 @@ std::vector<std::string> details_of(const RegressRow& row) {
   if (!row.restored.empty())
     lines.push_back("restored the recorded " + join_with(row.restored, ", "));
   lines.insert(lines.end(), row.differences.begin(), row.differences.end());
+  lines.insert(lines.end(), row.renewal.begin(), row.renewal.end());
   for (const std::string& gap : row.result.gaps) lines.push_back("warning: " + gap);
   const std::vector<std::string>& stale = row.result.stale_lines;
   // A program's script has a line for each switch of threads.
@@ -91,12 +96,19 @@ std::string command_for(const RegressRow& row, const Context& context) {
   const std::string file = shell_word(from_current_folder(row.file));
   if (!row.recorded.empty()) return fmt::format("{} replay {}", program, shell_word(row.recorded));
   if (result.nearby_runs == 0 && !result.scenario_changed && !row.is_unusable &&
-      !row.has_other_programs)
+      !row.has_other_programs && !row.has_other_defaults)
     return fmt::format("{} replay {}", program, file);
   const bool is_far = row.nearby > RegressionOptions().nearby;
   return fmt::format("{} regress {}{}{}", program, file,
                      is_far ? fmt::format(" --nearby {}", row.nearby) : "",
                      result.failing ? " --record .seedbed/findings" : "");
+}
+
+// Empty unless --renew may mend the reproducer, and has not been tried.
+std::string command_to_renew(const RegressRow& row, const Context& context) {
+  if (!row.result.needs_renewal || !row.renewal.empty()) return "";
+  return fmt::format("{} regress --renew {}", portable_program(context),
+                     shell_word(from_current_folder(row.file)));
 }
 
 // "A: violation; B: expected-weakness": the checks that broke in the run.
@@ -122,6 +134,8 @@ void print_row(const RegressRow& row, const Context& context) {
   if (!broken.empty()) fmt::print("          broken: {}\n", plain(broken));
   for (const std::string& line : details_of(row)) fmt::print("          {}\n", plain(line));
   if (result.failing) fmt::print("          reproduce: {}\n", plain(command_for(row, context)));
+  if (const std::string command = command_to_renew(row, context); !command.empty())
+    fmt::print("          if its bug is fixed, renew it: {}\n", plain(command));
   std::fflush(stdout);
 }
 
@@ -139,7 +153,10 @@ Json row_json(const RegressRow& row) {
             {"checks", std::move(checks)},
             {"drawn", result.run.drawn},
             {"ok", result.ok},
-            {"stale", result.stale}};
+            {"stale", result.stale},
+            {"needs_renewal", result.needs_renewal},
+            {"renewed", row.is_renewed},
+            {"renewal", row.renewal}};
   if (!row.has_programs) return json;
   if (result.failing) json = with_diagnosis(std::move(json), result.run.diagnosis);
   json["changed"] = result.changed;
@@ -167,6 +184,8 @@ Alert regression_alert(const RegressRow& row, const Context& context) {
   if (alert.kind == "stale") alert.message = "the reproducer is stale; " + alert.message;
   if (result.inconclusive) alert.message = "inconclusive: " + alert.message;
   for (const std::string& line : details_of(row)) alert.message += "\n" + line;
+  if (const std::string command = command_to_renew(row, context); !command.empty())
+    alert.message += "\nIf its bug is fixed, renew it: " + command;
   if (result.failing) {
     alert.source = source_line_of(result.run.reason_check, result.run.diagnosis,
                                   result.failing->scenario.data);
@@ -208,13 +227,35 @@ void record_failing_run(const fs::path& folder, RegressRow& row) {
   if (row.result.failing) row.recorded = Cycle::keep(*row.result.failing, path);
 }
 
+// The row then has the result of the renewed file. If that is not ok, file and result stay.
+void renew_file(Cycle& cycle, const StoredReproducer& stored, RegressRow& row) try {
+  if (!row.result.needs_renewal) {
+    if (!row.result.ok) row.renewal = {"not renewed, because a renewal would not mend this"};
+    return;
+  }
+  Renewal renewal = renew(cycle, stored, {.nearby = row.nearby});
+  if (!renewal.kept.result.ok) {
+    row.renewal = {"not renewed, because in its present form it " +
+                   std::string(renewal.kept.result.inconclusive ? "shows nothing: " : "") +
+                   renewal.kept.result.what};
+    return;
+  }
+  static_cast<KeptResult&>(row) = std::move(renewal.kept);
+  row.is_renewed = true;
+  row.renewal = std::move(renewal.changes);
+  row.renewal.insert(row.renewal.begin(), "renewed: commit the file again");
+} catch (const ConfigError& error) {
+  row.renewal = {std::string("not renewed: ") + error.what()};
+}
+
 RegressRow check_file(Cycle& cycle, const fs::path& file, const fs::path& directory,
-                      uint32_t nearby) {
+                      uint32_t nearby, const RegressArguments& arguments) {
   const auto began = std::chrono::steady_clock::now();
   const StoredReproducer stored = read_stored(file, cycle.context().protocols);
   RegressRow row{cycle.replay(stored, {.nearby = nearby}), file,
                  file == directory ? file.filename() : file.lexically_relative(directory),
                  stored.reproducer.check, nearby};
+  if (arguments.renew && !interrupted()) renew_file(cycle, stored, row);
   row.time =
       std::chrono::round<std::chrono::milliseconds>(std::chrono::steady_clock::now() - began);
   return row;
@@ -336,7 +377,7 @@ int regress(const RegressArguments& arguments, const Context& context) {
   Cycle cycle(context.driver());
   for (const fs::path& file : files) {
     if (interrupted()) break;
-    RegressRow& row = rows.emplace_back(check_file(cycle, file, directory, nearby));
+    RegressRow& row = rows.emplace_back(check_file(cycle, file, directory, nearby, arguments));
     if (arguments.record && row.result.failing) record_failing_run(*arguments.record, row);
     failed += row.result.ok ? 0 : 1;
     rows_json.push_back(row_json(row));
@@ -365,11 +406,15 @@ void add_regress(CLI::App& app, const Context& context, Command* chosen) {
                "The reproducer of a bug that you have fixed must pass. The reproducer of a planted "
                "bug must fail with that bug switched on, and pass without it.",
                "  seedbed regress findings --junit report.xml\n"
+               "  seedbed regress --renew findings/lost.repro\n"
                "  seedbed regress scenarios/regressions --json");
   verb.add_option("DIR", arguments->directory,
                   "A folder of reproducers, or one reproducer [seedbed_reproducers and "
                   "scenarios/regressions, or else "
                   "those that came with this program]");
+  verb.add_flag("--renew", arguments->renew,
+                "Rewrite each reproducer that no longer fits, with the present scenario and "
+                "requests. One that still fails is never rewritten");
   start_group(verb, "Your own programs");
   verb.add_option("--nearby", arguments->nearby,
                   fmt::format("If your program or its scenario has changed, also try N schedules "

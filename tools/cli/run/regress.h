@@ -14,6 +14,7 @@ struct RegressArguments {
   std::optional<std::string> nearby;
   std::optional<std::string> record;
   ReportArguments reports;
+  bool renew = false;
   bool json = false;
 };
 

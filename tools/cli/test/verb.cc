@@ -167,13 +167,6 @@ int test_scenario(const TestArguments& arguments, const Context& context) {
   const Selection& selection = hunt.selections.front();
   if (!selection.file.empty()) plan.origin = origin_of(selection);
   plan.lacks_env_file = selection.lacks_env_file;
-  plan.load_with_earlier_defaults = [&](const Scenario& recorded) {
-    Selection again = selection;
-    again.request.recorded = &recorded;
-    again.scenario = load_draft(*again.draft, again.request).scenario;
-    if (arguments.generated) detach_from_file(again, *arguments.generated);
-    return LoadedScenario{.scenario = again.scenario, .lacks_env_file = again.lacks_env_file};
-  };
   for (const std::string& fault : selection.optional_faults) plan.optional_faults.push_back(fault);
   const TestReport test = run_and_report(std::move(plan), hunt, context);
   fmt::print("{}", arguments.hunt.json ? dump(test_json(test, selection, context))

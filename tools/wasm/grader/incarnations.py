@@ -99,7 +99,8 @@ class Incarnation:
         self.context = contextvars.Context()  # which has the settings of `decimal`, for example
         self.stdin, self.output, self.errors = Input(), io.StringIO(), io.StringIO()
         self.node: Any = None
-        self.ending: tuple[str, str] | None = None  # the name of a Cause, and a verb phrase
+        # The name of a Cause, a verb phrase, and how the process has ended.
+        self.ending: tuple[str, str, str] | None = None
         self.obstacle = ""  # what the program does that a browser cannot
         self.limit_ms = 0
         self.process_id = 0
@@ -115,9 +116,9 @@ class Incarnation:
             self.note_end(error)
         self.leave()
         if self.output.tell() + self.errors.tell() > MAX_OUTPUT:
-            self.ending = ("flood", f"printed more than {MAX_OUTPUT >> 20} MiB at once")
+            self.ending = ("flood", f"printed more than {MAX_OUTPUT >> 20} MiB at once", "")
         output, errors = take_text(self.output), take_text(self.errors)[-KEPT_ERRORS:]
-        fields = (*self.ending, "", errors) if self.ending else ("", "", output, errors)
+        fields = (*self.ending, "", errors) if self.ending else ("", "", "", output, errors)
         return SEPARATOR.join(fields)
 
     def end(self) -> str:
@@ -165,13 +166,13 @@ class Incarnation:
         exec(compiled(file, self.sources[file]), vars(module))
         return module
 
-    def stop(self, cause: str, what: str) -> NoReturn:
+    def stop(self, cause: str, what: str, process_end: str = "") -> NoReturn:
         """The program may catch the exception, but it has ended all the same."""
-        self.ending = self.ending or (cause, what)
+        self.ending = self.ending or (cause, what, process_end)
         raise Stopped
 
     def exit(self, status: int) -> NoReturn:
-        self.stop("exit", f"exited with status {status & 255}")
+        self.stop("exit", f"exited with status {status & 255}", f"status {status & 255}")
 
     def refuse(self, what: str) -> NoReturn:
         self.obstacle = what
@@ -188,7 +189,7 @@ class Incarnation:
             status = error.code or 0
         else:
             print(error.code, file=self.errors)
-        self.ending = ("exit", f"exited with status {status & 255}")
+        self.ending = ("exit", f"exited with status {status & 255}", f"status {status & 255}")
         if isinstance(error, ModuleNotFoundError):
             self.obstacle = f"imports {error.name}"
         if isinstance(error, OSError) and error.errno in ERRORS_OF_A_BROWSER:

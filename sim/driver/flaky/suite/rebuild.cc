@@ -8,7 +8,6 @@
 #include "sim/core/check.h"
 #include "sim/core/join.h"
 #include "sim/driver/files/shell_words.h"
-#include "sim/driver/flaky/go_test_binary.h"
 #include "sim/driver/flaky/runner_host.h"
 #include "sim/driver/flaky/test_scenario.h"
 #include "sim/explore/reproducer.pb.h"
@@ -25,35 +24,7 @@ namespace seedbed {
 namespace {
 
 using runners::CommandWords;
-using runners::joined_words;
 using runners::SuiteTest;
-
-// Release 0.5.0 kept no command. Only its suites of Go passed this flag with a value.
-std::shared_ptr<const explore::TestBuild> build_of_older_reproducer(const run::Scenario& data) {
-  CommandWords words = words_of({.line = data.command(), .directory = ""});
-  if (std::erase(words, "-test.paniconexit0=true") == 0) return nullptr;
-  constexpr std::string_view kSelection = "-test.run=^";
-  const auto run = std::ranges::find_if(
-      words, [&](const std::string& word) { return word.starts_with(kSelection); });
-  if (run == words.begin() || run == words.end()) return nullptr;
-  const auto binary = std::prev(run);
-  const CommandWords command = joined_words({{words.begin(), binary},
-                                             {"go", "test"},
-                                             go_build_flags_of(*binary),
-                                             {"."},
-                                             {run, words.end()}});
-  const auto build = std::make_shared<explore::TestBuild>();
-  build->set_runner("go");
-  build->mutable_word()->Assign(command.begin(), command.end());
-  build->set_test(run->substr(kSelection.size(), run->find('$') - kSelection.size()));
-  return build;
-}
-
-bool has_variables_of_cargo(const run::Scenario& data) {
-  return std::ranges::any_of(
-      words_of({.line = data.command(), .directory = ""}),
-      [](const std::string& word) { return word.starts_with("CARGO_MANIFEST_DIR="); });
-}
 
 // The runners work in the working directory of this process.
 class WorkingDirectory {
@@ -199,9 +170,7 @@ bool has_lost_binary(const Reproducer& reproducer) {
 Rebuilt rebuild_test(Reproducer& reproducer, const DriverContext& context) {
   run::Scenario& data = reproducer.scenario.data;
   std::shared_ptr<const explore::TestBuild>& build = reproducer.origin.build;
-  if (build == nullptr) build = build_of_older_reproducer(data);
-  if (build == nullptr)
-    return has_variables_of_cargo(data) ? Rebuilt::kUnknownCommand : Rebuilt::kNothing;
+  if (build == nullptr) return Rebuilt::kNothing;
   const std::filesystem::path folder = make_scratch_folder();
   set_field(reproducer.scenario, "options.exec.built_files=");
   const auto [test, binaries, setting_of_files] =

@@ -21,7 +21,6 @@ bool has_lost_binary(const Reproducer& reproducer);
 
 enum class Rebuilt : uint8_t {
   kNothing,         // the reproducer needs no build
-  kUnknownCommand,  // it would, but release 0.5.0 has not stored how
   kSameBinary,
   kOtherBinary,
 };

@@ -83,6 +83,8 @@ void compare_installed(const trace::Manifest& recorded, const trace::Manifest& p
   ListChanges packages = changes_between(recorded.package(), present.package());
   // These differ between any two machines.
   if (std::erase(packages.changed, "etc") > 0) found.possible.emplace_back("files in /etc differ");
+  if (std::erase(packages.changed, kOwnPackage) > 0)
+    found.possible.emplace_back("Seedbed's own libraries and ready scenarios differ");
   Names changed = programs.changed;
   for (const std::string& name : packages.changed) changed.push_back("files of " + name);
   add_sentence(found.likely, "installed programs and libraries differ", changed);

@@ -2,7 +2,6 @@
 
 #include <vector>
 
-#include "sim/check/compat/stored_sentence.h"
 #include "sim/core/join.h"
 #include "sim/os/secrets/secrets.h"
 #include "sim/run/plan/subject.h"
@@ -75,16 +74,13 @@ bool has_recorded_identity(const Diagnosis& found, const Reproducer& reproducer)
   const FailureIdentity now = identity_of(reproducer.check, found);
   if (!then.process_end.empty()) return without_file_of_test(then) == without_file_of_test(now);
 
-  // Earlier releases stored fewer fields, so an empty one may be unknown.
+  // Only the end of a process has all fields. Of another failure, an empty one may be unknown.
   const auto fits = [](const std::string& recorded, const std::string& present) {
     return recorded.empty() || recorded == present;
   };
   const bool knows_cause = then.cause != Cause::kCheck && then.cause != Cause::kError;
-  const std::string own_words =
-      read_stored_sentence(reproducer.check, reproducer.message).without_output;
   return (!knows_cause || then.cause == now.cause) && fits(then.role, now.role) &&
-         fits(then.site, now.site) &&
-         (now.process_end.empty() || fits(process_end_in(own_words), now.process_end));
+         fits(then.site, now.site);
 }
 
 bool fails_without_its_faults(Runner& runner, const Reproducer& reproducer, const RunResult& run) {

@@ -127,7 +127,7 @@ void add_files(const Scenario& scenario, const RunResult& run, const std::string
     const FileFacts facts = facts_of_file(path);
     const std::string name = std::filesystem::path(path).filename();
     const bool is_ready = lies_in(path, host.ready_scenarios) && project != host.ready_scenarios;
-    const std::string group = is_ready ? "seedbed" : group_of_installed(path);
+    const std::string group = is_ready ? kOwnPackage : group_of_installed(path);
     if (lies_in(path, project) && package_of(path).empty() && !is_ready) {
       own.emplace(std::filesystem::path(path).lexically_relative(start), facts.digest);
     } else if (group.empty() || (facts.is_program && package_of(path).empty())) {

@@ -16,6 +16,9 @@
 
 namespace seedbed {
 
+// The line of a manifest for the files that come with Seedbed. They are no programs of the user's.
+inline constexpr const char* kOwnPackage = "seedbed";
+
 // See project_of() in sim/os/process/host/project.h.
 std::string project_of(const Scenario& scenario);
 

@@ -13,8 +13,8 @@
 #include "sim/os/process/quoted_word.h"
 #include "sim/os/secrets/secrets.h"
 #include "sim/run/roles/composer_role.h"
-#include "sim/run/roles/option_value.h"
 #include "sim/run/roles/program_roles.h"
+#include "sim/run/stored/old_paths.h"
 
 namespace seedbed {
 namespace {
@@ -263,20 +263,13 @@ void start_paths_here(Reproducer& reproducer, const explore::ProgramFolder* fold
                       const std::string& file) {
   run::Scenario& data = reproducer.scenario.data;
   const fs::path here = physical_path(".");
-  // An earlier release wrote only the name of the scenario, which is its path as it was typed.
-  const bool names_file = folder == nullptr && reproducer.scenario.name.ends_with(".textproto");
-  if (names_file && reproducer.origin.file.empty())
-    reproducer.origin.file = reproducer.scenario.name;
+  if (folder == nullptr && reproducer.origin.file.empty())
+    reproducer.origin.file = file_in_name_of(reproducer.scenario);
   std::vector<fs::path> starts = possible_starts(folder, file);
-  // Release 0.4.0 also wrote the directory of `exec` as an absolute path. That counts last.
-  const bool is_exec = option_value(reproducer.scenario, {"exec", "time_limit_ms"}) > 0;
   std::error_code ignored;
   fs::path last_resort = fs::is_directory(starts.front(), ignored) ? starts.front() : starts.back();
-  if (is_exec && folder != nullptr && data.directory().starts_with('/')) {
-    if (fs::is_directory(data.directory(), ignored))
-      last_resort = starts.emplace_back(data.directory());
-    data.clear_directory();
-  }
+  const std::string absolute = folder == nullptr ? "" : take_absolute_directory(reproducer.scenario);
+  if (fs::is_directory(absolute, ignored)) last_resort = starts.emplace_back(absolute);
   fs::path start = start_with_landmark(starts, landmarks_of(reproducer));
   if (start.empty()) start = last_resort;
   if (start != here) move_start_of_paths(reproducer, {.before = start, .after = here});

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cctype>
 #include <utility>
 
 #include "sim/explore/expectation.h"
@@ -12,7 +11,6 @@
 #include "sim/explore/reproducer/replay/limit_endings.h"
 #include "sim/explore/reproducer/replay/moved_stalls.h"
 #include "sim/explore/reproducer/replay/nearby_schedules.h"
-#include "sim/os/secrets/secrets.h"
 #include "sim/run/evidence/evidence_codec.h"
 #include "sim/run/gaps/gaps.h"
 #include "sim/run/roles/program_roles.h"
@@ -28,13 +26,6 @@ bool is_breakdown(std::string_view check) {
 bool had_faults(const RunResult& run) {
   return std::any_of(run.faults.begin(), run.faults.end(),
                      [](const auto& fault) { return fault.second > 0; });
-}
-
-// Numbers change with any edit of the program, and so do the earlier lines of a stack trace.
-std::string end_without_digits(std::string output) {
-  constexpr size_t kBytes = 30;
-  std::erase_if(output, [](unsigned char c) { return std::isdigit(c) != 0; });
-  return output.substr(output.size() - std::min(output.size(), kBytes));
 }
 
 bool is_failure(const RunResult& run, const NearbySchedule& schedule,
@@ -157,22 +148,14 @@ void note_failure(const Runner& runner, const NearbySchedule& schedule,
 // One check covers all breakdowns, and a program that breaks down makes other checks fail as well.
 bool shows_recorded_bug(const RunResult& run, const Reproducer& reproducer) {
   if (run.verdict == Verdict::kPass || run.verdict == Verdict::kInconclusive) return false;
-  if (!is_breakdown(run.reason_check)) return shows(run, reproducer);
-  const Diagnosis& recorded = reproducer.diagnosis;
-  if (run.reason_check != reproducer.check || !shows(run, reproducer)) return false;
-  // Up to 0.5.0, only the last words of a program were recorded of its crash.
-  const bool is_older = recorded.process_end.empty() && !run.diagnosis.process_end.empty();
-  return !is_older || end_without_digits(masked(run.diagnosis.output)) ==
-                          end_without_digits(masked(recorded.output));
+  return (!is_breakdown(run.reason_check) || run.reason_check == reproducer.check) && shows(run, reproducer);
 }
 
 RegressionResult check_program_regression(Runner& runner, const Reproducer& reproducer,
                                           const Scenario& present,
                                           const RegressionOptions& options) {
   RegressionResult result;
-  const uint64_t hash = hash_of_scenario(present);
-  const bool is_recorded_scenario = hash == hash_of_scenario(reproducer.scenario);
-  result.scenario_changed = !is_recorded_scenario && hash != reproducer.origin.hash;
+  result.scenario_changed = !is_recorded_from(reproducer, present);
   const NearbySchedules schedules(reproducer, present, result.scenario_changed);
   NearbySchedule schedule = schedules.recorded();
   RunResult run = result.run = run_schedule(runner, schedule);
@@ -203,7 +186,7 @@ RegressionResult check_program_regression(Runner& runner, const Reproducer& repr
       then.scenario = schedules.recorded().scenario;
       then.script = schedules.recorded().script;
       describe_failure(runner, then, result);
-      if (result.scenario_changed) result.failing->origin.hash = hash;
+      if (result.scenario_changed) note_origin(result.failing->origin, present);
       return result;
     }
     // On an idle machine this run might have failed.

@@ -52,12 +52,7 @@ struct IoEvent {
 constexpr size_t kMaxIoEvents = 65536;  // fs.aio-max-nr
 constexpr size_t kIoRingHeaderBytes = 32;
 
-void require_asynchronous_io(const Call& call) {
-  if (!call.kernel.options.rules.has_asynchronous_io) call.refuse("", ENOSYS);
-}
-
 IoContext& io_context_of(const Call& call) {
-  require_asynchronous_io(call);
   const auto found = call.process.io_contexts.find(call[0]);
   if (found == call.process.io_contexts.end() || found->second.is_destroyed)
     throw CallError{EINVAL};
@@ -67,7 +62,6 @@ IoContext& io_context_of(const Call& call) {
 // libaio reads the memory at a context's id, and asks the kernel unless it finds a ring there.
 // So the ids are addresses that every process can read.
 Outcome sys_io_setup(const Call& call) {
-  require_asynchronous_io(call);
   if (call.read<Address>(call[1]) != 0 || call.integer(0) <= 0) return -EINVAL;
   const auto wanted = static_cast<size_t>(call.integer(0));
   Address id = kVdsoAddress;
@@ -142,7 +136,6 @@ Outcome carry_out_io_request(const Call& call) {
 
 // Linux decides in io_submit(2) where an append goes, and whether a write raises SIGXFSZ.
 bool completes_later(const Call& call, const IoRequest& request) {
-  if (!call.kernel.options.rules.defers_direct_io) return false;
   if (request.syncs()) return true;
   const std::shared_ptr<OpenFile> file = open_file_of(call, request.descriptor);
   if ((file->flags & O_DIRECT) == 0) return false;

@@ -117,7 +117,7 @@ bool abandon_futex(Kernel& kernel, const Thread& thread, Address address) {
 // The woken thread may have to compile the loop that the caller is about to run.
 int64_t wake_by_call(const Call& call, const FutexWait& key) {
   const int64_t woken = wake_futex(call.kernel, call.process, key, std::max(call.integer(2), 1));
-  if (woken == 0 || !call.kernel.options.rules.favours_compilers) return woken;
+  if (woken == 0) return woken;
   std::optional<bool>& is_needed = call.process.has_unnamed_compilers;
   if (!is_needed)
     is_needed = uses_runtime(call.thread.tracee.id(), &KnownRuntime::has_unnamed_compilers);

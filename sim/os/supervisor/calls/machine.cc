@@ -66,9 +66,7 @@ Outcome deny_privileged_call(const Call& call) {
 }
 
 // Programs must be prepared for a kernel without Landlock, so this answer needs no report.
-Outcome sys_landlock_create_ruleset(const Call& call) {
-  return call.kernel.options.rules.hides_landlock ? -ENOSYS : call.unsupported();
-}
+Outcome sys_landlock_create_ruleset(const Call& /*call*/) { return -ENOSYS; }
 
 }  // namespace
 

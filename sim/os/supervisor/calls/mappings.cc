@@ -51,13 +51,13 @@ Outcome sys_mmap(const Call& call) {
   }
   const SystemCall real =
       call.with(call[0], call[1], call[2], call[3], mapped.host_descriptor, call[5]).raw;
-  const int64_t address = call.kernel.options.rules.places_mappings && needs_placement(real)
+  const int64_t address = needs_placement(real)
                               ? execute_with_placement(call.thread.tracee, real)
                               : call.thread.tracee.execute(real);
   call.process.was_refused_reservation |=
       judge_memory_call(call.process.host_id, call.raw, address);
   if (address == -EPERM && executes) require_executable_on_host(*file->location());
-  if (address > 0 && executes && call.kernel.options.rules.has_virtual_processor) {
+  if (address > 0 && executes) {
     const auto begin = static_cast<Address>(address);
     const bool may_change = (call[3] & MAP_SHARED) != 0 || may_write;
     trap_queries(call.thread.tracee, {begin, begin + call[1], call[5], path, may_change});
@@ -70,7 +70,6 @@ Outcome sys_mmap(const Call& call) {
 // Which pages are resident depends on the host, so all count. msync(2) without flags only checks
 // that the range is aligned and mapped.
 Outcome sys_mincore(const Call& call) {
-  if (!call.kernel.options.rules.has_mincore) return call.unsupported();
   if (const int64_t error =
           call.thread.tracee.execute(call.with(call[0], call[1], 0).as(SYS_msync)))
     return error;

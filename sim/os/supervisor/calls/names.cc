@@ -56,7 +56,7 @@ Outcome sys_mknodat(const Call& call) {
 // The target of the innermost mount around `location`; empty if there is none.
 std::string mount_point_of(const Call& call, const Location& location) {
   const RootFiles* const root = call.files().root_files();
-  if (root == nullptr || !call.kernel.options.rules.has_mount_points) return "";
+  if (root == nullptr) return "";
   const auto* const mount = root->mount_around(location.path);
   return mount == nullptr ? "" : mount->first;
 }

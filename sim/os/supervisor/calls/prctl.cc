@@ -80,7 +80,7 @@ Outcome sys_prctl(const Call& call) {
     case PR_SET_NAME:
       call.thread.name = call.read_string(call[1]).substr(0, kMaxThreadNameBytes);
       call.thread.runs_first =
-          call.kernel.options.rules.favours_compilers && is_compiler(call.thread);
+          is_compiler(call.thread);
       return 0;
     case PR_GET_NAME: {
       std::array<char, kMaxThreadNameBytes + 1> name{};

@@ -5,7 +5,6 @@
 namespace seedbed::guest {
 
 std::shared_ptr<WaitAlarm> SocketAlarm::make(const Call& call, const Sockets& sockets) {
-  if (!call.kernel.options.rules.has_socket_alarms) return nullptr;
   const auto alarm = std::make_shared<SocketAlarm>(call, sockets);
   for (const auto& socket : sockets) socket->add_watcher(alarm);
   return alarm;

@@ -16,7 +16,6 @@ class SocketAlarm final : public WaitAlarm, public net::SocketWatcher {
  public:
   using Sockets = std::vector<std::shared_ptr<net::Socket>>;
 
-  // Null if the call must be retried at every step.
   static std::shared_ptr<WaitAlarm> make(const Call& call, const Sockets& sockets);
 
   SocketAlarm(const Call& call, const Sockets& sockets);

@@ -71,15 +71,14 @@ bool is_python_library(std::string_view path) {
   return std::ranges::any_of(kParts, [&](auto part) { return path.find(part) != path.npos; });
 }
 
-std::string unreadable_python(const Tracee& tracee, const std::vector<Frame>& native,
-                              int newest_version) {
+std::string unreadable_python(const Tracee& tracee, const std::vector<Frame>& native) {
   const auto python = std::ranges::find_if(native, is_in_python);
   if (python == native.end()) return "";
   const ProcessMemory memory(tracee);
   const int version = python_minor_version(memory, *python);
   if (version == 0) return "Python 3.8 or older";
   std::string name = "Python 3." + std::to_string(version);
-  if (version > newest_version || !python_layout(memory, *python)) return name;
+  if (!python_layout(memory, *python)) return name;
   return is_free_threaded(memory, *python) ? "free-threaded " + name : "";
 }
 

@@ -157,8 +157,7 @@ std::shared_ptr<Socket> open_udp_socket(std::shared_ptr<NetworkStack> stack, int
 std::shared_ptr<Socket> open_netlink_socket(const NetworkStack& stack, const Socket::Kind& kind,
                                             std::function<SocketList()> list_sockets);
 // `stack` holds the names; it may be null if the socket is given no address.
-std::shared_ptr<Socket> open_unix_socket(std::shared_ptr<NetworkStack> stack, int type,
-                                         bool charges_for_datagrams);
+std::shared_ptr<Socket> open_unix_socket(std::shared_ptr<NetworkStack> stack, int type);
 // Connects two new Unix sockets, as socketpair(2) does.
 void join_unix_sockets(Socket& first, Socket& second);
 

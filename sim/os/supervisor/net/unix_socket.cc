@@ -217,10 +217,9 @@ class UnixSocket final : public Socket, public std::enable_shared_from_this<Unix
 
 }  // namespace
 
-std::shared_ptr<Socket> open_unix_socket(std::shared_ptr<NetworkStack> stack, int type,
-                                         bool charges_for_datagrams) {
+std::shared_ptr<Socket> open_unix_socket(std::shared_ptr<NetworkStack> stack, int type) {
   return std::make_shared<UnixSocket>(std::move(stack), type,
-                                      charges_for_datagrams && type != SOCK_STREAM);
+                                      type != SOCK_STREAM);
 }
 
 void join_unix_sockets(Socket& first, Socket& second) {

@@ -99,7 +99,7 @@ Location mount_table(const Call& call, std::string_view line) {
         2);
   };
   const bool lists_mounts =
-      call.kernel.options.rules.has_mount_points && files.root_files() != nullptr;
+      files.root_files() != nullptr;
   add(1, "/dev/root", "/", "ext4", 1);
   if (files.disk_folders().contains(kDataDirectory) &&
       !(lists_mounts && files.root_files()->mounts().contains(kDataDirectory)))

@@ -85,7 +85,7 @@ Location entry_at(const Call& call, const std::string& path) {
   if (auto found =
           process ? process_entry(call, process->number, process->rest) : machine_entry(call, path))
     return std::move(*found);
-  if (!process && call.kernel.options.rules.knows_names_in_proc && is_unknown_to_linux(path))
+  if (!process && is_unknown_to_linux(path))
     return {};
   const std::string general = general_path(path, process);
   if (std::none_of(std::begin(kOptionalPaths), std::end(kOptionalPaths),
@@ -99,8 +99,7 @@ Location entry_at(const Call& call, const std::string& path) {
 
 std::optional<Location> virtual_file(const Call& call, const std::string& path) {
   const RootFiles* const root = call.files().root_files();
-  if (path == net::kHostsFile && root != nullptr && root->mounts().contains(path) &&
-      call.kernel.options.rules.has_files_of_docker)
+  if (path == net::kHostsFile && root != nullptr && root->mounts().contains(path))
     return std::nullopt;
   if (const auto& network = call.kernel.options.network) {
     if (std::optional<std::string> content = net::resolver_file(*network, path))

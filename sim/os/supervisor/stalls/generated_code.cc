@@ -55,8 +55,7 @@ std::optional<Stop> stall_in_generated_code(Stalls& stalls, Thread& thread, std:
   return std::nullopt;
 }
 
-std::optional<std::string> unseen_in_scripts(const Kernel& kernel, const std::string& path) {
-  if (!kernel.options.rules.reads_script_frames) return std::nullopt;
+std::optional<std::string> unseen_in_scripts(const std::string& path) {
   const KnownRuntime* const runtime = runtime_without_breakpoints_in(path);
   if (runtime == nullptr) return std::nullopt;
   return fmt::format(

@@ -17,6 +17,6 @@ std::optional<Stop> stall_in_generated_code(Stalls& stalls, Thread& thread, std:
 
 // If the host's file at `path` holds a runtime whose scripts have only such stalls: a sentence that
 // says what they miss.
-std::optional<std::string> unseen_in_scripts(const Kernel& kernel, const std::string& path);
+std::optional<std::string> unseen_in_scripts(const std::string& path);
 
 }  // namespace seedbed::guest

@@ -59,8 +59,8 @@ bool runs_go_test(const Thread& thread) {
   return *known;
 }
 
-bool is_go_handover(const Kernel& kernel, const CodeTable& table, size_t site) {
-  return kernel.options.rules.stalls_at_go_handovers &&
+bool is_go_handover(const CodeTable& table, size_t site) {
+  return 
          std::ranges::binary_search(table.test_handovers, site);
 }
 
@@ -93,7 +93,7 @@ void Instruments::select_sites(Breakpoints::Module& module, Breakpoints& breakpo
   const std::string path = kernel_.known_path(module.mapping.path);
   module.name = std::filesystem::path(path).filename();
   if (watcher_ != nullptr) module.reached = watcher_->reached_sites(path, module.mapping.path);
-  const bool for_stalls = breakpoints.has_stall_sites && !java_.leaves_out(module.mapping.path);
+  const bool for_stalls = breakpoints.has_stall_sites && !JavaStalls::leaves_out(module.mapping.path);
   if (kernel_.port->function_port() != nullptr)
     module.functions = own_functions_in(module.mapping.path, path);
   if (for_stalls || !module.reached.empty() || module.functions != nullptr)
@@ -104,10 +104,10 @@ void Instruments::select_sites(Breakpoints::Module& module, Breakpoints& breakpo
   if (const KnownRuntime* runtime = runtime_without_stalls_in(module.mapping.path))
     report_once(
         fmt::format("no thread stalls in {}: it is the code of {}", module.name, runtime->name));
-  if (const auto unseen = unseen_in_scripts(kernel_, module.mapping.path)) report_once(*unseen);
+  if (const auto unseen = unseen_in_scripts(module.mapping.path)) report_once(*unseen);
   // The initialization of Go's packages would use up the credit, and has nothing to race with.
   const bool is_go_test = breakpoints.is_go_test.value_or(false);
-  if (breakpoints.may_be_initializing && kernel_.options.rules.stalls_await_concurrency &&
+  if (breakpoints.may_be_initializing && 
       !module.table->concurrency_starts.empty()) {
     module.awaited = is_go_test ? &module.table->test_starts : &module.table->concurrency_starts;
     breakpoints.awaits_go_test = is_go_test;
@@ -132,7 +132,7 @@ void Instruments::select_sites(Breakpoints::Module& module, Breakpoints& breakpo
                              std::ranges::binary_search(listed, sites[i].offset);
     // A handover stands for all the sites of the runner, so every plan has it.
     if ((is_selected && !(is_go_test && module.table->is_in_test_runner(sites[i]))) ||
-        (is_go_test && is_go_handover(kernel_, *module.table, i)))
+        (is_go_test && is_go_handover(*module.table, i)))
       module.stall_sites.push_back({.index = i});
   }
 }
@@ -143,7 +143,7 @@ void Instruments::fill_caches(const Thread& thread) const {
     stalls_.fill_caches(thread);
   if ((stalls_.plan().kinds & kStallsInCode) == 0) return;
   for (const CodeMapping& code : code_mappings_of(thread.tracee.id())) {
-    if (!code.path.empty() && !code.may_change && !java_.leaves_out(code.path))
+    if (!code.path.empty() && !code.may_change && !JavaStalls::leaves_out(code.path))
       code_table_of(code.path);
   }
 }
@@ -154,7 +154,7 @@ void Instruments::update_breakpoints(const Thread& thread) {
   // Even a run with stalls at calls alone needs breakpoints to see a Go test begin.
   const bool stalls = breakpoints.is_shared && stalls_.applies(~0U) &&
                       (!stalls_.plan().is_aimed || aimed_.wants_sites(thread)) &&
-                      ((kernel_.options.rules.stalls_await_go_test && runs_go_test(thread)) ||
+                      (runs_go_test(thread) ||
                        (stalls_.plan().kinds & kStallsInCode) != 0);
   if (stalls && !std::exchange(breakpoints.has_stall_sites, true)) {
     breakpoints.remove(thread.tracee, 0, UINT64_MAX, Breakpoints::Reason::kReplaced);
@@ -311,7 +311,7 @@ void Instruments::choose_stall_at(Thread& thread, const Breakpoints::Hit& hit) {
   const Stalls::Point point{
       .thread = table.is_go ? std::string_view("any") : thread.lineage,
       .place = place,
-      .has_any_scale = is_go_handover(kernel_, table, hit.code - table.sites.data())};
+      .has_any_scale = is_go_handover(table, hit.code - table.sites.data())};
   const Duration length = stalls_.choose(point).length;
   length > Duration::zero() ? stalls_.begin(thread, length, "", hit.address)
                             : stalls_.join(thread, hit.address);

@@ -88,8 +88,7 @@ void JavaStalls::before_stretch(Thread& thread, std::string_view call) {
   if (is_in_ambush(thread)) end_ambush(thread);
   watches_pins_ = false;
   Breakpoints& process = *thread.process.breakpoints;
-  if (!call.starts_with("clone") || !process.generates_code || stalls_.plan().kinds == 0 ||
-      !kernel_.options.rules.stalls_java)
+  if (!call.starts_with("clone") || !process.generates_code || stalls_.plan().kinds == 0)
     return;
   if (process.jvm == nullptr) process.jvm = HotSpotLayout::of(thread.tracee);
   if (process.jvm == nullptr) return;
@@ -100,9 +99,9 @@ void JavaStalls::before_stretch(Thread& thread, std::string_view call) {
   process.java_loader = jvm.field(jvm.class_of(frames[0].method), "Klass::_class_loader_data");
 }
 
-bool JavaStalls::leaves_out(const std::string& path) const {
+bool JavaStalls::leaves_out(const std::string& path) {
   std::error_code error;
-  return kernel_.options.rules.stalls_java &&
+  return 
          std::filesystem::exists(std::filesystem::path(path).replace_filename("server/libjvm.so"),
                                  error);
 }

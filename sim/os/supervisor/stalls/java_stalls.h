@@ -30,7 +30,7 @@ class JavaStalls {
   void before_stretch(Thread& thread, std::string_view call);
   // True if the host's file at `path` is a native library of a JDK. Stalls there would use up the
   // debt before the program's own code gets any.
-  bool leaves_out(const std::string& path) const;
+  static bool leaves_out(const std::string& path);
   // True if `thread` stalls in ambushes instead of walks.
   bool covers(const Thread& thread) const;
   // May set an ambush for `thread`, which is at `place`.

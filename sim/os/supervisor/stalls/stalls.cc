@@ -56,15 +56,12 @@ std::string place_in_script(const Kernel& kernel, const std::vector<Frame>& nati
   return join_with(places, ", called from ");
 }
 
-// For a stack without lines of the user's, and for any stack under the rules before FOURTH.
+// For a stack without lines of the user's.
 std::string innermost_frames_of(const Kernel& kernel, const Thread& thread) {
   const std::vector<Frame> native = call_stack_of(thread.tracee, kFramesSearchedForStall);
   // The sentence is part of the run's hash.
-  const ProgramRules& rules = kernel.options.rules;
-  const std::string unread = rules.reads_script_frames
-                                 ? unreadable_python(thread.tracee, native, rules.newest_python)
-                                 : "";
-  if (rules.reads_script_frames && unread.empty()) {
+  const std::string unread = unreadable_python(thread.tracee, native);
+  if (unread.empty()) {
     const std::vector<ScriptFrame> script = script_frames_of(thread, native);
     if (!script.empty()) return place_in_script(kernel, native, script);
   }
@@ -78,7 +75,7 @@ std::string innermost_frames_of(const Kernel& kernel, const Thread& thread) {
     if (places.size() == kFramesOfStall || place.binary.empty()) break;
   }
   std::string text = places.empty() ? innermost : join_with(places, ", called from ");
-  if (!unread.empty() && rules.names_unread_python)
+  if (!unread.empty())
     text += fmt::format(" (Seedbed cannot read the frames of {})", unread);
   return text;
 }
@@ -108,9 +105,7 @@ std::vector<ScriptFrame> script_frames_of(const Thread& thread, const std::vecto
 }
 
 StallPlace place_of_stall(const Kernel& kernel, const Thread& thread) {
-  UsersLines lines;
-  if (kernel.options.rules.names_users_lines_first)
-    lines = users_lines_of(kernel, thread, kFramesOfStall);
+  const UsersLines lines = users_lines_of(kernel, thread, kFramesOfStall);
   if (lines.frames.empty()) return {innermost_frames_of(kernel, thread)};
   const std::string library = lines.library.empty() ? "" : ", and is inside " + lines.library;
   return {join_with(lines.frames, ", called from ") + library, /*is_users=*/true};

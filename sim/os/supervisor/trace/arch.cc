@@ -217,20 +217,15 @@ static_assert(std::all_of(std::begin(kCallsOfHeader), std::end(kCallsOfHeader),
 using arch::CpuidResult;
 using arch::host_cpuid;
 
-// The answer of this processor, without the number of the core and without the instructions that
-// give another result each time. Programs get it under the first rules.
-CpuidResult steady_cpuid(uint32_t leaf, uint32_t subleaf) {
-  CpuidResult result = host_cpuid(leaf, subleaf);
+// The features of this processor in leaf 1 or 7, without the instructions that give another result
+// each time.
+CpuidResult steady_features(uint32_t leaf) {
+  CpuidResult result = host_cpuid(leaf, 0);
   if (leaf == 1) {
-    result.ebx &= 0x00ffffff;   // the APIC id
     result.ecx &= ~(1U << 30);  // rdrand
-  } else if (leaf == 7 && subleaf == 0) {
+  } else {
     result.ebx &= ~(1U << 4 | 1U << 11 | 1U << 18);  // transactional memory, rdseed
     result.ecx &= ~(1U << 22);                       // rdpid
-  } else if (leaf == 0xb || leaf == 0x1f || leaf == 0x80000026) {
-    result.edx = 0;  // the x2APIC id
-  } else if (leaf == 0x8000001e) {
-    result = {.ebx = result.ebx & 0xff00};  // the ids of the core and its node
   }
   return result;
 }
@@ -294,25 +289,14 @@ void Registers::repeat_call(const SystemCall& call) {
   words_[kRip] -= arch::call_instruction().size();
 }
 
-Registers::Emulated Registers::emulate_instruction(std::string_view code, uint64_t counter) {
+bool Registers::emulate_counter_reading(std::string_view code, uint64_t counter) {
   const bool is_rdtscp = code.starts_with("\x0f\x01\xf9");
-  if (is_rdtscp || code.starts_with("\x0f\x31")) {
-    words_[kRax] = counter & 0xffffffff;
-    words_[kRdx] = counter >> 32;
-    if (is_rdtscp) words_[kRcx] = 0;
-    words_[kRip] += is_rdtscp ? 3 : 2;
-    return Emulated::kCounter;
-  }
-  if (code.starts_with("\x0f\xa2")) {
-    const CpuidResult result = steady_cpuid(words_[kRax], words_[kRcx]);
-    words_[kRax] = result.eax;
-    words_[kRbx] = result.ebx;
-    words_[kRcx] = result.ecx;
-    words_[kRdx] = result.edx;
-    words_[kRip] += 2;
-    return Emulated::kIdentification;
-  }
-  return Emulated::kNothing;
+  if (!is_rdtscp && !code.starts_with("\x0f\x31")) return false;
+  words_[kRax] = counter & 0xffffffff;
+  words_[kRdx] = counter >> 32;
+  if (is_rdtscp) words_[kRcx] = 0;
+  words_[kRip] += is_rdtscp ? 3 : 2;
+  return true;
 }
 
 uint64_t Registers::hash() const {
@@ -427,8 +411,8 @@ CpuidResult host_cpuid(uint32_t leaf, uint32_t subleaf) {
 std::string describe_processor() {
   const CpuidResult names = host_cpuid(0, 0);
   const std::array vendor{names.ebx, names.edx, names.ecx};
-  const CpuidResult basic = steady_cpuid(1, 0);
-  const CpuidResult extended = steady_cpuid(7, 0);
+  const CpuidResult basic = steady_features(1);
+  const CpuidResult extended = steady_features(7);
   const uint64_t features = mix(mix(basic.ecx, basic.edx), mix(extended.ebx, extended.ecx));
   return fmt::format("{} {:x}, features {:04x}",
                      std::string_view(reinterpret_cast<const char*>(&vendor), sizeof(vendor)),
@@ -492,9 +476,7 @@ void Registers::set_arguments(const Arguments&) { not_ported(); }
 void Registers::replace_call(const SystemCall&) { not_ported(); }
 void Registers::finish_call(int64_t) { not_ported(); }
 void Registers::repeat_call(const SystemCall&) { not_ported(); }
-Registers::Emulated Registers::emulate_instruction(std::string_view, uint64_t) {
-  return not_ported<Emulated>();
-}
+bool Registers::emulate_counter_reading(std::string_view, uint64_t) { return not_ported<bool>(); }
 uint64_t Registers::hash() const { return words_[not_ported<size_t>()]; }
 
 namespace arch {

@@ -54,10 +54,9 @@ class Registers {
   // Makes the thread skip or leave its call, and then execute the same instruction with `call`.
   void repeat_call(const SystemCall& call);
 
-  // Executes an instruction that was trapped: it reads the time stamp `counter`, or identifies the
-  // processor. `code` are the bytes at the instruction pointer.
-  enum class Emulated { kNothing, kCounter, kIdentification };
-  Emulated emulate_instruction(std::string_view code, uint64_t counter);
+  // If `code`, the bytes at the instruction pointer, reads the time stamp counter, executes that
+  // instruction with the value `counter`, and returns true.
+  bool emulate_counter_reading(std::string_view code, uint64_t counter);
 
   uint64_t hash() const;
 

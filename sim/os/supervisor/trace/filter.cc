@@ -109,7 +109,7 @@ bool changes_signal_mask(const SystemCall& call) {
   return call.number == SYS_rt_sigprocmask || call.number == SYS_rt_sigreturn;
 }
 
-std::vector<sock_filter> make_filter(bool for_instruments, bool places_mappings) {
+std::vector<sock_filter> make_filter(bool for_instruments) {
   using enum WordTest;
   const Bpf trace = decide(SECCOMP_RET_TRACE);
   const Bpf allow = for_instruments ? trace : decide(SECCOMP_RET_ALLOW);
@@ -122,7 +122,7 @@ std::vector<sock_filter> make_filter(bool for_instruments, bool places_mappings)
     filter = in_sequence({filter, only_if(kEquals, arch::call_number(name), body)});
   };
   const AlignedMappings aligned =
-      places_mappings ? mappings_that_host_aligns() : AlignedMappings::kNone;
+      mappings_that_host_aligns();
   Bpf anonymous = allow_memory;
   if (aligned != AlignedMappings::kNone) {
     const uint32_t odd_bits = aligned == AlignedMappings::kAll ? 0 : kHugePageBytes - 1;
@@ -131,7 +131,7 @@ std::vector<sock_filter> make_filter(bool for_instruments, bool places_mappings)
                      only_if(kHasBits, odd_bits, {allow_memory}), trace_if_large(1), allow_memory});
   }
   on_call("mmap", {load_argument(3), only_if(kHasBits, MAP_ANONYMOUS, {anonymous}), trace});
-  if (places_mappings) on_call("mremap", {trace_if_large(2), allow_memory});
+  on_call("mremap", {trace_if_large(2), allow_memory});
   for (const FilterRule& rule : kFilterRules) {
     const SystemCall call{.number = arch::call_number(rule.call)};
     const Bpf other = changes_signal_mask(call) ? allow : decide(rule.action);

@@ -25,8 +25,8 @@ std::vector<FilterRule> filter_rules();
 bool changes_only_memory(const SystemCall& call);
 bool changes_signal_mask(const SystemCall& call);
 
-// `places_mappings`: it also stops the calls that may need placement (placement.h).
-std::vector<sock_filter> make_filter(bool for_instruments, bool places_mappings);
+// It also stops the calls that may need placement (placement.h).
+std::vector<sock_filter> make_filter(bool for_instruments);
 
 // Applies `filter` to the calling thread and all that it starts. Returns false, and sets errno, on
 // failure. Allocates nothing.

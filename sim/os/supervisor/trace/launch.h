@@ -16,7 +16,6 @@ struct Launch {
   std::string directory;
   int vdso = -1;                 // becomes kVdsoDescriptor
   bool has_instruments = false;  // see make_filter()
-  bool places_mappings = false;  // likewise
 };
 
 // Returns a traced process that is stopped at the entry of its execve. The kernel kills the process

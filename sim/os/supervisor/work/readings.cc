@@ -24,8 +24,7 @@ bool reads_clock(const SystemCall& call) {
 }  // namespace
 
 Readings::Readings(Kernel& kernel, Thread& thread) : kernel_(kernel), thread_(thread) {
-  allow(kernel.options.rules.charges_for_work ? thread.work.readings_until_stop()
-                                              : kReadingsPerPoll);
+  allow(thread.work.readings_until_stop());
 }
 
 void Readings::allow(int64_t readings) {
@@ -86,7 +85,6 @@ std::optional<Stop> Readings::count_gaps(const std::function<std::optional<Stop>
 }
 
 void Readings::finish() {
-  if (!kernel_.options.rules.charges_for_work) return;
   const bool is_at_call = thread_.state == Thread::State::kAtCall;
   const bool is_at_reading = is_at_call && reads_clock(thread_.tracee.registers().call());
   const bool bypasses_vdso = is_at_reading && made() <= allowed_;

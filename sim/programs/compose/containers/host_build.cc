@@ -226,8 +226,7 @@ void apply_dockerfile(RoleDraft& role) {
   constexpr size_t kShownSteps = 6;
   const Tree build = role.service.keys["build"];
   std::string text = build["dockerfile_inline"].text();
-  const fs::path file = fs::path(role.service.build_context) /
-                        (build["dockerfile"].is_null() ? "Dockerfile" : build["dockerfile"].text());
+  const fs::path file = dockerfile_of(role.service);
   if (Budget budget;
       text.empty() && role.service.build_context.starts_with('/') && is_on_host(file))
     text = read_text_file(file, build.place, budget);

@@ -22,26 +22,18 @@ namespace {
 
 using MountPlans = std::map<std::string, MountPlan>;
 
-bool has_files_of_docker(const Machine& machine) {
-  return machine.plan().container && machine.rules().has_files_of_docker;
-}
-
-bool has_tmpfs_of_docker(const Machine& machine) {
-  return machine.plan().container && machine.rules().has_tmpfs_of_docker;
-}
-
 // With the key `ipc`, a container may have the host's /dev/shm. Returns 0 for no limit.
 uint64_t usual_size_of_shared_memory(const Machine& machine) {
   constexpr uint64_t kSizeInDocker = uint64_t{64} << 20;
   const bool has_key_ipc = std::ranges::count(machine.plan().not_simulated, "ipc") > 0;
-  return has_tmpfs_of_docker(machine) && !has_key_ipc ? kSizeInDocker : 0;
+  return machine.plan().container && !has_key_ipc ? kSizeInDocker : 0;
 }
 
 // The role's own, and those that every container has.
 MountPlans mounts_of(const Machine& machine, const guest::GuestOptions& guest) {
   const RolePlan& role = machine.plan();
   MountPlans mounts = role.files.mounts;
-  if (!role.container || !machine.rules().has_files_of_docker) return mounts;
+  if (!role.container) return mounts;
   std::string hosts;
   for (const std::string& line : role.container->extra_hosts) hosts += line + "\n";
   hosts += guest::net::resolver_file(*guest.network, guest::net::kHostsFile).value_or("");
@@ -105,8 +97,7 @@ class FileLayout {
       if (const std::optional<std::string> source = find_on_host(copy.source))
         copies.push_back({*source, copy.target, copy.mode, copy.has_build_results});
     }
-    std::vector<std::string> ignored = files_.ignored_in_context;
-    if (machine_.rules().ignores_as_docker) ignored = guest::plain_ignore_patterns(ignored);
+    const std::vector<std::string> ignored = guest::plain_ignore_patterns(files_.ignored_in_context);
     root_->add_copies(std::move(copies), {on_host(files_.build_context), ignored});
   }
 
@@ -125,7 +116,7 @@ class FileLayout {
     using Kind = guest::Mount::Kind;
     guest::Mount mount{.is_read_only = wanted.is_read_only};
     // A program of the host owns its mounts, because it does what root does in the image.
-    if (image_ != nullptr && has_files_of_docker(machine_)) mount.made_up = {};
+    if (image_ != nullptr && machine_.plan().container) mount.made_up = {};
     if (image_ != nullptr && wanted.user) mount.made_up.user = wanted.user;
     if (image_ != nullptr && wanted.group) mount.made_up.group = wanted.group;
     switch (wanted.type) {
@@ -144,7 +135,7 @@ class FileLayout {
         mount.kind = Kind::kTmpfs;
         mount.made_up.mode = S_IFDIR | wanted.mode.value_or(01777);
         mount.capacity_bytes = wanted.size;
-        mount.is_noexec = has_tmpfs_of_docker(machine_) && !wanted.allows_programs;
+        mount.is_noexec = machine_.plan().container && !wanted.allows_programs;
         break;
       case MountPlan::Type::kText:
         mount.kind = Kind::kText;
@@ -195,7 +186,7 @@ class FileLayout {
 std::shared_ptr<guest::RootFiles> lay_out_files(const Machine& machine,
                                                 const container::Image* image,
                                                 const guest::GuestOptions& guest) {
-  if (image == nullptr && machine.plan().files.is_empty() && !has_files_of_docker(machine))
+  if (image == nullptr && machine.plan().files.is_empty() && !machine.plan().container)
     return nullptr;
   const ChildDoor door;
   try {
@@ -211,7 +202,7 @@ bool has_plain_data_folder(const Machine& machine) {
   const auto is_in_data = [](const std::string& target) {
     return guest::is_within(target, guest::kDataDirectory);
   };
-  return !(role.image && machine.rules().has_files_of_docker) &&
+  return !role.image &&
          std::ranges::none_of(role.files.mounts, is_in_data, &MountPlans::value_type::first) &&
          std::ranges::none_of(role.files.copies, is_in_data, &CopyPlan::target);
 }

@@ -62,7 +62,7 @@ std::string difference_from_image(const Machine& machine, const ContainerPlan& c
                           machine.shared().counts->nodes[machine.env().self()].has_sent_data;
   if (!ignored.empty() && !has_worked) return fmt::format("{}, without {}", start, ignored);
   const auto lacked = std::ranges::find_first_of(role.not_simulated, kDifferencesThatWithhold);
-  if (lacked != role.not_simulated.end() && !has_worked && machine.rules().explains_exits)
+  if (lacked != role.not_simulated.end() && !has_worked)
     return "Seedbed does not simulate " + *lacked;
   return lacks_program(status) && !role.image
              ? start + ", which may have programs that this host lacks"
@@ -103,9 +103,8 @@ Breakdown blame_stand_in(const Machine& machine, Breakdown failure, int status) 
   const RolePlan& role = machine.plan();
   if (failure.kind != Breakdown::Kind::kFailed || !role.container || machine.shared().has_had_fault)
     return failure;
-  const bool explains = machine.rules().explains_exits;
   if (const std::string race = early_start_of(machine);
-      explains && status != 0 && !lacks_program(status) && !race.empty()) {
+      status != 0 && !lacks_program(status) && !race.empty()) {
     failure.what += ". " + race;
     return failure;
   }
@@ -115,7 +114,7 @@ Breakdown blame_stand_in(const Machine& machine, Breakdown failure, int status) 
     failure.cause = Cause::kStandIn;
     failure.what += fmt::format(". {}, so this may be no fault of the application", difference);
   }
-  if (explains && role.container->could_use_image) failure.what += kAdviceOfImages;
+  if (role.container->could_use_image) failure.what += kAdviceOfImages;
   return failure;
 }
 

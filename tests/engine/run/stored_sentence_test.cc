@@ -1,5 +1,5 @@
 // The sentences of release 0.4.0 get the fields that a finding has today.
-#include "sim/check/compat/stored_sentence.h"
+#include "sim/run/stored/stored_sentence.h"
 
 #include <gtest/gtest.h>
 

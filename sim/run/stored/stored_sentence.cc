@@ -1,4 +1,4 @@
-#include "sim/check/compat/stored_sentence.h"
+#include "sim/run/stored/stored_sentence.h"
 
 #include <algorithm>
 #include <array>

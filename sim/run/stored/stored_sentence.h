@@ -18,8 +18,8 @@ struct StoredSentence {
 // the check ProgramRuns.
 StoredSentence read_stored_sentence(std::string_view check, std::string_view sentence);
 
-// "status 1" or "signal 11" from Seedbed's own `phrase` about the end of a process, or else empty.
-// A breakdown has no field for it, because released traces would then differ from their replays.
+// "status 1" or "signal 11" from the `phrase` of a breakdown, or else empty. The traces of releases
+// up to 0.7.0 have no field for it.
 std::string process_end_in(std::string_view phrase);
 
 // The traces of those releases do not say which refused calls were routine for the program. This is
