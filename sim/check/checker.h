@@ -77,7 +77,7 @@ struct Contrast {
   // its cause touched one of them.
   std::vector<std::string> keys = {};
   Diagnosis diagnosis = {};
-  // Internal: the sentence of the anomaly that breaks an isolation level, by which a page finds it
+  // The sentence of the anomaly that breaks an isolation level, by which a page finds it
   // again; and the name of the embedded system that the finding is about.
   std::string anomaly = {};
   std::string system = {};

@@ -82,7 +82,7 @@ class Fiber {
 
   // The fiber that is running; null in the scheduler.
   static Fiber* current() { return running_; }
-  // Internal. Call it after jumping out of a fiber, which can then be neither resumed nor killed.
+  // Call it after jumping out of a fiber, which can then be neither resumed nor killed.
   static void forget_running();
 
  private:

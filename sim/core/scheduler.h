@@ -172,16 +172,16 @@ class Scheduler {
   // Why the run ended: the sentence of a broken INVARIANT, or which bound was hit.
   const std::string& end_message() const { return end_message_; }
 
-  // Internal. Where the code under test failed, if the run ended by a crash or an exception.
+  // Where the code under test failed, if the run ended by a crash or an exception.
   struct Failure {
     NodeId node{};
     std::vector<const void*> frames;  // instructions, the innermost first; empty if unknown
     const char* exception = nullptr;  // its type, as std::type_info::name() gives it
   };
   const Failure& failure() const { return failure_; }
-  // Internal. Ends a run whose running code was left by a jump. This reason replaces any other.
+  // Ends a run whose running code was left by a jump. This reason replaces any other.
   void abandon(RunEnd reason, std::string message, std::vector<const void*> frames);
-  // Internal. The node whose code runs outside of its tasks; kWorld once that code has returned.
+  // The node whose code runs outside of its tasks; kWorld once that code has returned.
   void set_handling_node(NodeId node) { handling_node_ = node; }
 
   // --- For tasks ---

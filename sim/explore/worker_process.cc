@@ -2,21 +2,15 @@
 
 #include <sys/fcntl.h>
 #include <sys/poll.h>
-#include <sys/socket.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
-#include <cerrno>
 #include <csignal>
-#include <cstdio>
 #include <cstdlib>
 #include <filesystem>
 #include <system_error>
 #include <utility>
 
 #include "sim/core/crash/last_words.h"
-#include "sim/explore/child.h"
-#include "sim/os/process/process_tree.h"
 #include "sim/os/process/temporary_root.h"
 
 namespace seedbed {
@@ -40,58 +34,23 @@ void remove_worker_folder(const std::string& folder) {
   }
 }
 
-[[noreturn]] void work_and_exit(const WorkerProcess::Work& work, const MessageSocket& parent) {
-  become_child();
-  // timeout(1) signals the whole group. Only the parent decides what follows.
-  std::signal(SIGTERM, [](int) {});
-  dup2(STDERR_FILENO, STDOUT_FILENO);
-  adopt_orphans();
-  leave_last_words();
-  const TurnWatch watch;
-  try {
-    work(parent);
-  } catch (const std::exception& error) {
-    std::fprintf(stderr, "%s\n", error.what());
-  }
-  end_own_descendants();
-  _exit(0);
-}
-
 }  // namespace
 
-WorkerProcess::WorkerProcess(const Work& work) {
-  int ends[2];
-  if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0)
-    throw std::system_error(errno, std::generic_category(), "no worker could be started");
-  folder_ = make_worker_folder();
-  std::fflush(nullptr);
-  pid_ = fork();
-  const int error = errno;
-  if (pid_ == 0) {
-    close(ends[0]);
-    if (!folder_.empty()) TemporaryRoot::move_to(folder_);
-    work_and_exit(work, {ends[1]});
-  }
-  close(ends[1]);
-  socket_.descriptor = ends[0];
-  if (pid_ > 0) return;
-  close(ends[0]);
-  rmdir(folder_.c_str());
-  throw std::system_error(error, std::generic_category(), "no worker could be started");
-}
+WorkerProcess::WorkerProcess(const Work& work)
+    : folder_(make_worker_folder()), fork_([&](const MessageSocket& parent) {
+        if (!folder_.empty()) TemporaryRoot::move_to(folder_);
+        become_child();
+        // timeout(1) signals the whole group. Only the parent decides what follows.
+        std::signal(SIGTERM, [](int) {});
+        leave_last_words();
+        const TurnWatch watch;
+        work(parent);
+      }) {}
 
 WorkerProcess::~WorkerProcess() {
-  if (pid_ > 0) kill(pid_, SIGKILL);  // the kernel then kills its programs
+  if (pid() > 0) kill(pid(), SIGKILL);  // the kernel then kills its programs
   finish();
-  close(socket_.descriptor);
   if (!folder_.empty()) remove_worker_folder(folder_);
-}
-
-void WorkerProcess::finish() {
-  shutdown(socket_.descriptor, SHUT_RDWR);  // later workers have inherited the descriptor
-  while (pid_ > 0 && waitpid(pid_, nullptr, 0) < 0 && errno == EINTR) {
-  }
-  pid_ = -1;
 }
 
 void discard_output() {

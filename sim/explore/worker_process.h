@@ -1,11 +1,9 @@
-// WorkerProcess: a forked child that makes runs for its parent, which can end it in the middle of
+// WorkerProcess: a fork that makes runs for its parent, which can end it in the middle of
 // one. Its programs and its temporary files go with it.
 //
 //   WorkerProcess worker([](const MessageSocket& parent) { parent.send("done"); });
 //   if (wait_for_any({&worker}, is_late)) use(worker.socket().receive());
 #pragma once
-
-#include <sys/types.h>
 
 #include <cstddef>
 #include <functional>
@@ -14,31 +12,28 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/os/process/message_socket.h"
+#include "sim/os/process/forked.h"
 
 namespace seedbed {
 
 class WorkerProcess {
  public:
-  using Work = std::function<void(const MessageSocket& parent)>;
+  using Work = Forked::Work;
 
-  // Runs `work` in the child, whose stdout goes to stderr. Throws std::system_error.
+  // Throws std::system_error.
   explicit WorkerProcess(const Work& work);
-  // Kills the child, unless it has ended.
+  // Kills the fork, unless it has ended.
   ~WorkerProcess();
   WorkerProcess(const WorkerProcess&) = delete;
   WorkerProcess& operator=(const WorkerProcess&) = delete;
 
-  pid_t pid() const { return pid_; }
-  const MessageSocket& socket() const { return socket_; }
-  // Blocks. Lets the child's receive() fail, and waits for its end. The processor time of its
-  // programs then counts for this process.
-  void finish();
+  pid_t pid() const { return fork_.pid(); }
+  const MessageSocket& socket() const { return fork_.socket(); }
+  void finish() { fork_.finish(); }
 
  private:
-  pid_t pid_ = -1;
-  MessageSocket socket_;
-  std::string folder_;  // the child's TemporaryRoot; empty if none could be made
+  std::string folder_;  // the fork's TemporaryRoot; empty if none could be made
+  Forked fork_;
 };
 
 // From now on, what this process and its programs print goes nowhere.

@@ -283,8 +283,7 @@ bool Injector::possible(const Fault& fault) const {
     return false;
   if (!takes_servers(cost_of(fault))) return true;
   // The machine of a killed or paused server still has unsynced writes to lose.
-  if (options_.programs != nullptr && 
-      fault.kind == FaultKind::kPowerLoss)
+  if (options_.programs != nullptr && fault.kind == FaultKind::kPowerLoss)
     return std::ranges::any_of(fault.targets, [&](NodeId id) { return has_power(id); });
   return std::any_of(fault.targets.begin(), fault.targets.end(),
                      [&](NodeId id) { return serves(id); });

@@ -72,7 +72,7 @@ class Injector final : public EventSink {
   FunctionRecord function_record() const;
   // The faults of the plan that have not begun never will.
   void withdraw_waiting();
-  // Internal. Of the faults that have not begun, only those of `plan` will, with its durations.
+  // Of the faults that have not begun, only those of `plan` will, with its durations.
   void reduce_to(const FaultPlan& plan);
   // Ends a fault at `end`, or as soon as it has lasted `at_least`, if it is in effect and would end
   // later. The plan gets the shorter duration. A fault that takes steps is left as it is.

@@ -18,10 +18,3 @@ seedbed_text_files(seedbed_programs seedbed::programs python_library
   http_kit/seedbed_http_client.py http_kit/seedbed_http_setup.py http_kit/seedbed_json_path.py
   http_kit/seedbed_sender.py server_kit/seedbed_kit_bank.py server_kit/seedbed_kit_counter.py
   server_kit/seedbed_kit_ids.py server_kit/seedbed_kit_lock.py server_kit/seedbed_kit_log.py)
-
-# A released target, whose contents are now part of this one.
-add_library(seedbed_supervision INTERFACE)
-add_library(seedbed::supervision ALIAS seedbed_supervision)
-set_target_properties(seedbed_supervision PROPERTIES EXPORT_NAME supervision)
-target_link_libraries(seedbed_supervision INTERFACE seedbed::programs)
-set_property(GLOBAL APPEND PROPERTY SEEDBED_LIBRARIES seedbed_supervision)

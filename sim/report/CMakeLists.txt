@@ -3,7 +3,7 @@ if(NOT EMSCRIPTEN)
 endif()
 
 # A lean program leaves out the second library (see tools/cli/common/partial_program.h).
-file(GLOB optional CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} compat/*.cc timeline.cc)
+set(optional timeline.cc)
 seedbed_library(report
   DEPENDS seedbed::core seedbed::world seedbed::fault seedbed::history seedbed::check seedbed::run
           seedbed::explore COLD EXCEPT ${optional})

@@ -89,12 +89,9 @@ class Drawing {
     }
     for (size_t i = 0; i < scene_.rows.size(); ++i) {
       if (i > 0) draw_gap(scene_.rows[i - 1], scene_.rows[i], &lines);
-      const size_t below = below_;
       const bool has_facts = !scene_.rows[i].facts.empty() && !style_.facts.empty();
       if (!has_facts || shows_more_than_fact(scene_.rows[i])) draw_row(scene_.rows[i], &lines);
       if (has_facts) write_facts(scene_.rows[i], &lines);
-      // The trail must not use up the lines that the notes of later facts need.
-      if (!scene_.rows[i].steps.empty()) below_ = below;
     }
     if (!scene_.hidden_losses.empty()) {
       lines.push_back(cut(std::string(time_width_ + 1, ' ') + hidden_losses(), report_width()));
@@ -124,7 +121,6 @@ class Drawing {
       std::string text = cut(plain(fact.text), 2 * report_width() - 60);
       if (const size_t at = (text + ' ').find(" by " + name + ' '); at < text.size())
         text.erase(at, name.size() + 4);
-      for (const char step : row.steps) text += fmt::format("  <- ({})", step);
       page.hanging(
           fmt::format("{:>{}} >> ", cut(seconds_text(fact.time), time_width_), time_width_),
           fmt::format("{}{}: {}", name, role.empty() ? "" : fmt::format(" ({})", role), text));
@@ -316,7 +312,6 @@ class Drawing {
     if (!row.facts.empty() && !style_.facts.empty()) return text;
     for (const size_t fact : row.facts) text += fmt::format(" ({})", fact);
     if (row.noticed && text.empty()) text = " noticed here";
-    for (const char step : row.steps) text += fmt::format(" ({})", step);
     return text.empty() ? text : "<-" + text;
   }
 

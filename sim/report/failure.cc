@@ -12,9 +12,9 @@
 #include "sim/report/logs/key_events.h"
 #include "sim/report/logs/key_traffic.h"
 #include "sim/report/logs/node_logs.h"
-#include "sim/report/origin/stopped_work.h"
 #include "sim/report/screen.h"
 #include "sim/report/sections.h"
+#include "sim/report/stopped_work.h"
 #include "sim/report/waits.h"
 #include "sim/run/plan/subject.h"
 
@@ -128,7 +128,6 @@ std::string fitting_causes(const ReportInput& input, const ReportStyle& style, s
 void write_evidence(Page& page, const ReportInput& input, const ReportStyle& style) {
   const Ink ink(style.colour);
   const CheckResult* decided = deciding_check(input.result);
-  write_trail(page, input, trail_of_failure(input), ink);
   Page traffic;
   key_traffic(traffic, input, decided, ink);
   const std::string requests = traffic.take();

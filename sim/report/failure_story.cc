@@ -95,19 +95,6 @@ EventIndex end_of_story(const ReportInput& input) {
   return end == kNoEvent ? EventIndex{UINT64_MAX} : end;
 }
 
-Trail trail_of_failure(const ReportInput& input) {
-  const CheckResult* check = deciding_check(input.result);
-  if (check == nullptr) {  // a failed assertion has no check, but an event
-    return find_trail(
-        input, {.message = input.result.reason, .facts = {{.event = noticed_at(input, check)}}});
-  }
-  if (const CheckResult* first = broken_before(input.result, *check)) {
-    Trail trail = find_trail(input, *first);
-    if (!trail.empty() && trail.back().event->index <= end_of_story(input)) return trail;
-  }
-  return find_trail(input, *check);
-}
-
 FailureStory failure_story(const ReportInput& input, size_t rows, bool details) {
   const CheckResult* check = deciding_check(input.result);
   FailureStory story{.noticed = noticed_at(input, check)};
@@ -117,8 +104,6 @@ FailureStory failure_story(const ReportInput& input, size_t rows, bool details) 
                      .has_probes = details};
   for (size_t id = input.servers + 1; limits.black_box && id < input.parts.size(); ++id)
     limits.clients_are_programs |= !input.parts[id].empty();
-  for (const TrailStep& step : details ? trail_of_failure(input) : Trail())
-    limits.trail.push_back(step.event->index);
   if (check != nullptr) {
     aim_at_finding(limits, input, *check, story.noticed);
     story.facts = check->facts;

@@ -1,7 +1,6 @@
 // The events that the report of a failure is about, for its own sections and for other views.
 #pragma once
 
-#include "sim/report/origin/trail.h"
 #include "sim/report/report.h"
 #include "sim/report/scene.h"
 
@@ -13,12 +12,8 @@ struct FailureStory {
   std::vector<Fact> facts;        // those of the deciding check, and the event that it blames
 };
 
-// The scene has the facts and at most `rows` further rows. With `details`, it also has the steps of
-// trail_of_failure(), and a row may show a probe.
+// The scene has the facts and at most `rows` further rows. With `details`, it may also have probes.
 FailureStory failure_story(const ReportInput& input, size_t rows, bool details);
-
-// The trail of the check that failed first.
-Trail trail_of_failure(const ReportInput& input);
 
 // The event after which nothing matters; beyond all events if the failure has no single moment.
 EventIndex end_of_story(const ReportInput& input);

@@ -186,20 +186,6 @@ class Chooser {
     }
   }
 
-  void add_trail() {
-    for (size_t i = 0; i < limits_.trail.size(); ++i) {
-      const StoredEvent* event = find(limits_.trail[i]);
-      if (event == nullptr) continue;
-      // A message has one row, at either of its ends.
-      auto drawn = std::ranges::find_if(candidates_, [&](const Candidate& candidate) {
-        const SceneRow& row = candidate.row;
-        return row.event == event || row.send == event || row.receive == event;
-      });
-      if (drawn == candidates_.end()) drawn = candidates_.insert(drawn, {row_of(*event), 0});
-      drawn->row.steps += static_cast<char>('a' + i);
-    }
-  }
-
   // Cuts the sorted candidates to the limits, and counts the losses that have no row of their own.
   void keep_best() {
     std::vector<Candidate> kept;
@@ -209,7 +195,6 @@ class Chooser {
         kept.push_back(std::move(candidate));
     }
     candidates_ = std::move(kept);
-    add_trail();
     for (const auto& [key, group] : losses_) {
       Candidate* drawn = candidate_at(representative(group).index);
       for (const StoredEvent* event : group) {
@@ -329,12 +314,6 @@ class Chooser {
       if (event == nullptr) continue;
       involve(event->node, 1000);
       if (is_message(event->kind)) involve(event->peer, 500);
-    }
-    for (const EventIndex index : limits_.trail) {
-      const StoredEvent* event = find(index);
-      if (event == nullptr) continue;
-      involve(event->node, kNearestCause);
-      if (is_message(event->kind)) involve(event->peer, kWorthAColumn);
     }
     for (const auto& [index, steps] : causes_) {
       if (steps <= kColumnSteps) involve(find(index)->node, kNearestCause - steps);

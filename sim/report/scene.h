@@ -35,7 +35,6 @@ struct SceneRow {
   std::string words;                     // of a fact, where the event says nothing itself
   bool noticed = false;                  // here the check saw it
   uint64_t alike = 1;                    // how many such drops or crashes it stands for
-  std::string steps = {};                // positions in SceneLimits::trail, as letters from 'a'
 };
 
 struct Scene {
@@ -58,9 +57,7 @@ struct SceneLimits {
   bool black_box = false;
   bool clients_are_programs = false;  // their messages and operations are part of that story
   size_t rows_with_losses = 18;  // crashes and losses between facts may exceed `rows` up to this
-  size_t servers = 0;  // the crashes of so many nodes count even if they also act as clients
-  // At most 26 events that made the state. Each gets a lettered row, in addition to `rows`.
-  std::vector<EventIndex> trail = {};
+  size_t servers = 0;      // the crashes of so many nodes count even if they also act as clients
   bool has_probes = true;  // a probe that the code has reached may get a row
   std::string due = {};    // the answer that was due; the first write of its value gets a row
 };

@@ -48,7 +48,4 @@ Timeline timeline_of(const History& history, const Model& model, const Counterex
 // At most 40 lines of at most report_width() columns.
 std::vector<std::string> draw(const Timeline& timeline);
 
-// A static page without scripts, for programs of earlier releases (compat/timeline_html.cc).
-std::string to_html(const Timeline& timeline);
-
 }  // namespace seedbed

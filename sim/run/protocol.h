@@ -56,7 +56,7 @@ struct Setup {
   // After healing, the system may answer no client for this long. Zero if `liveness_bound` binds
   // each client, however long the queue before it is.
   Duration patience{};
-  Duration longer_periods{};  // internal: by how much the options exceed their default times
+  Duration longer_periods{};  // by how much the options exceed their default times
 
   // The options as their own type.
   template <class T>

@@ -16,8 +16,8 @@
 #include "sim/run/roles/host_trouble.h"
 #include "sim/run/roles/program_roles.h"
 #include "sim/run/simulation.h"
-#include "sim/run/tallies.h"
 #include "sim/run/stored/absent_fields.h"
+#include "sim/run/tallies.h"
 
 namespace seedbed {
 namespace {

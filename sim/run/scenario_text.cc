@@ -14,12 +14,12 @@
 #include "sim/run/roles/program_roles.h"
 #include "sim/run/roles/varied_workload.h"
 #include "sim/run/scenario.h"
+#include "sim/run/stored/retired_fields.h"
 #include "sim/run/text/options_text.h"
 #include "sim/run/text/text_blocks.h"
 #include "sim/run/text/unknown_protocol.h"
 #include "sim/run/text/unvalidated_scenario.h"
 #include "sim/run/text_error.h"
-#include "sim/run/stored/retired_fields.h"
 
 namespace seedbed {
 namespace {

@@ -45,7 +45,7 @@ class Simulation {
   // Ends the run once that check is broken, or at that time. Call it before execute().
   void end_with(std::string_view check, Time time);
 
-  // Internal. For a run outside of the arena: see bound_on_heap(). Call it before execute().
+  // For a run outside of the arena: see bound_on_heap(). Call it before execute().
   void limit_heap();
 
   // Runs to the end. Call once.
@@ -59,9 +59,9 @@ class Simulation {
   bool run_until(Time time);
   // Call it right after run_until() with the time of the branch.
   void follow(const run::Branch& branch);
-  // Internal. Adds faults that are not due yet.
+  // Adds faults that are not due yet.
   void extend_plan(const FaultPlan& more);
-  // Internal. Continues as if the run had begun with `script`, which must outlive it. The script
+  // Continues as if the run had begun with `script`, which must outlive it. The script
   // may only lack faults, choices and turns that have not come yet, or change their durations.
   void reduce_to(const run::Script& script);
   // `watcher` sees the steps from now on, and must outlive the run.
@@ -69,10 +69,10 @@ class Simulation {
   // Ends the run, which counts as stopped unless run_until() has returned false.
   void finish();
   const Setup& setup() const { return setup_; }
-  const Choices& choices() const { return choices_; }  // internal
+  const Choices& choices() const { return choices_; }
   uint64_t events() const { return scheduler_.stream().count(); }
 
-  // Internal. True if the code under test has crashed. The simulation must not be destroyed then.
+  // True if the code under test has crashed. The simulation must not be destroyed then.
   bool has_crashed() const;
 
   // What was seen; complete after execute(). All of it is copied.

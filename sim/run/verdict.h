@@ -99,11 +99,11 @@ struct RunResult {
   std::vector<std::string> warnings;     // a sentence for each of `gaps`
   std::vector<Gap> gaps = {};
   Diagnosis diagnosis = {};  // of `reason`
-  // Internal: what its programs read and put out. Null without programs, and for a run that
+  // What its programs read and put out. Null without programs, and for a run that
   // continued a snapshot.
   std::shared_ptr<ProgramResults> programs = {};
-  LeaderHistory leaders = {};     // internal; of real servers with replicas
-  FunctionRecord functions = {};  // internal
+  LeaderHistory leaders = {};  // of real servers with replicas
+  FunctionRecord functions = {};
 };
 
 // Appends the results and the goals of a checker that has finished.

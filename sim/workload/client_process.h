@@ -22,10 +22,10 @@ struct ClientProgress {
   uint64_t ok = 0;    // operations that ended so
   bool done = false;
   uint64_t asked_as = 0;  // the last number under which it asked, if it always takes a new one
-  std::vector<uint64_t> withdrawn = {};  // internal: turns removed from the plan during the run
-  bool asked_after_faults = false;       // internal
-  bool answered_after_faults = false;    // internal
-  size_t requests_made = 0;              // internal: of ClientPlan::requests
+  std::vector<uint64_t> withdrawn = {};  // turns removed from the plan during the run
+  bool asked_after_faults = false;
+  bool answered_after_faults = false;
+  size_t requests_made = 0;  // of ClientPlan::requests
 };
 
 // An operation that a script prescribes, beside those of the workload.
@@ -63,23 +63,23 @@ struct ClientPlan {
   uint64_t burst = 1;             // of a program: how many turns follow each other without a pause
   // How long after the faults it goes on asking, if none of its final operations got an answer.
   Duration patience{};
-  // Internal; may be empty. A client that is done calls it, performs one more operation whenever it
+  // May be empty. A client that is done calls it, performs one more operation whenever it
   // returns, and calls it again. Blocks.
   std::function<void()> await_sample = {};
-  // Internal; may be empty. Blocks until no other client's sample uses a key of this one.
+  // May be empty. Blocks until no other client's sample uses a key of this one.
   std::function<void(const Operation& sample)> await_keys = {};
   // In order of time. Each takes the next number, and adds one to `operations`.
   std::vector<PlannedRequest> requests = {};
   bool waits = false;  // while there are faults, it performs only `requests`
-  // Internal; may be empty. When its patience ends, if other clients' answers may extend that.
+  // May be empty. When its patience ends, if other clients' answers may extend that.
   std::function<NodeTime()> end_of_patience = {};
-  // Internal; may be empty. True if it has long asked only servers that are lost for good.
+  // May be empty. True if it has long asked only servers that are lost for good.
   std::function<bool()> asks_in_vain = {};
-  // Internal. Faults that wait for real servers move `faults_end` by this; it may be null. In that
+  // Faults that wait for real servers move `faults_end` by this; it may be null. In that
   // time, a program takes up to so many further turns.
   const Duration* prolongation = nullptr;
   uint64_t prolonged_turns = 0;
-  // Internal, of a program. At most: the odds that a turn is a burst of operations, and that it is
+  // Of a program. At most: the odds that a turn is a burst of operations, and that it is
   // an operator's.
   Ratio bursts{};
   Ratio operator_turns{};

@@ -1,7 +1,5 @@
-# What a team does that builds on Seedbed, in each of the ways in which it can be had: with a
-# program of today, and with those that were written for earlier releases.
-file(GLOB programs CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/tests/released/*/CMakeLists.txt)
-list(TRANSFORM programs REPLACE "/CMakeLists.txt$" "")
+# What a team does that builds on Seedbed, in each of the ways in which it can be had.
+set(programs ${CMAKE_CURRENT_SOURCE_DIR}/project)
 set(place ${CMAKE_CURRENT_BINARY_DIR})
 set(prefix ${place}/prefix)
 
@@ -18,24 +16,8 @@ consumer_test(FindsThePackageOfEveryLaterRelease
   COMMAND ${CMAKE_COMMAND} -DPACKAGE=${prefix}/${CMAKE_INSTALL_LIBDIR}/cmake/seedbed
     -DPLACE=${place}/versions -P ${CMAKE_CURRENT_SOURCE_DIR}/versions.cmake
   PROPERTIES FIXTURES_REQUIRED installed_package)
-consumer_test(IncludesHeadersByTheirEarlierPaths LABELS slow full
+consumer_test(CompilesAllInstalledHeaders LABELS slow
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/headers ${CMAKE_CXX_COMPILER} ${prefix}
-    ${PROJECT_SOURCE_DIR}/tests/released/headers.txt
-    ${PROJECT_SOURCE_DIR}/tests/released/headers-3b3874d2.txt
-    ${PROJECT_SOURCE_DIR}/tests/released/headers-bda2e7a5.txt
-    ${PROJECT_SOURCE_DIR}/tests/released/headers-9763bd3c.txt
-    ${PROJECT_SOURCE_DIR}/tests/released/headers-1b806b82.txt
-    ${PROJECT_SOURCE_DIR}/tests/released/headers-097c50d8.txt
-  PROPERTIES FIXTURES_REQUIRED installed_package)
-consumer_test(FindsThatPublicStructsOnlyGrowAtTheirEnd LABELS slow
-  COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/members.py ${prefix}
-  PROPERTIES FIXTURES_REQUIRED installed_package)
-consumer_test(KeepsTheMeaningOfEarlierInitialisers LABELS slow
-  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/initialisers ${CMAKE_CXX_COMPILER} ${prefix}
-  PROPERTIES FIXTURES_REQUIRED installed_package)
-consumer_test(CompilesTheExamplesOfTheSecondRelease LABELS slow full
-  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/examples ${CMAKE_CXX_COMPILER} ${prefix}
-    ${PROJECT_SOURCE_DIR}/tests/released/examples-3b3874d2 ${place}/examples
   PROPERTIES FIXTURES_REQUIRED installed_package)
 consumer_test(BuildsAgainstTheInstalledPackage LABELS slow
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/installed ${prefix} ${place}/installed ${programs}
@@ -45,8 +27,8 @@ consumer_test(FindsTheBugOfTheProtocolTemplate LABELS slow full
   PROPERTIES FIXTURES_REQUIRED installed_package)
 consumer_test(BuildsFurtherProjectsAgainstTheInstalledPackage LABELS slow full
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/installed ${prefix} ${place}/installed
-    ${CMAKE_CURRENT_SOURCE_DIR}/project ${CMAKE_CURRENT_SOURCE_DIR}/trips
-    ${CMAKE_CURRENT_SOURCE_DIR}/gateway ${CMAKE_CURRENT_SOURCE_DIR}/lease
+    ${CMAKE_CURRENT_SOURCE_DIR}/trips ${CMAKE_CURRENT_SOURCE_DIR}/gateway
+    ${CMAKE_CURRENT_SOURCE_DIR}/lease
   PROPERTIES FIXTURES_REQUIRED installed_package)
 consumer_test(BuildsFromSourceWhatItLinks LABELS slow full
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/from_source ${place}/from_source ${programs})

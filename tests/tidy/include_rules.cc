@@ -99,8 +99,6 @@ bool may_include_ours(const Layer& layer, std::string_view path, std::string_vie
          declares_use(path, include) || begins_with_any(include, protocol_part(path)->folders);
 }
 
-bool is_compat(std::string_view path) { return path.find("/compat/") != std::string_view::npos; }
-
 bool is_standard(std::string_view include) {
   return include.find_first_of("./") == std::string_view::npos;
 }
@@ -186,9 +184,6 @@ Findings check_includes(const SourceFile& file) {
     } else if (!include.quoted && rooted) {
       findings.push_back(
           {file.path, include.line, "rooted-include", "<" + name + ">: ours are quoted"});
-    } else if (is_compat(name) && !is_compat(file.path) && !file.path.starts_with("tests/")) {
-      findings.push_back({file.path, include.line, "compat",
-                          name + " exists for programs of earlier releases only"});
     } else if (rooted ? !may_include_ours(*layer, file.path, name)
                       : !is_standard(name) && !begins_with_any(name, layer->outside)) {
       findings.push_back({file.path, include.line, "layer",

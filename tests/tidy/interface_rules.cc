@@ -1,137 +1,81 @@
 #include "tests/tidy/interface_rules.h"
 
-#include <set>
+#include <map>
 #include <string>
 #include <string_view>
 
+#include "tests/pattern/pattern.h"
 #include "tests/tidy/text.h"
 
 namespace seedbed::tidy {
 namespace {
 
 constexpr std::string_view kManifest = "tools/dev/cmake/public_headers.txt";
-constexpr std::string_view kMovedHeaders = "tools/dev/cmake/moved_headers.txt";
-constexpr std::string_view kReleasedLists = "tests/released/headers";
 
-struct ListEntry {
-  std::string text;
-  int line = 0;
-};
-
-// The lines of a list, without comments, blank lines and indented continuations.
-std::vector<ListEntry> list_entries(const SourceFile& list) {
-  std::vector<ListEntry> entries;
-  int number = 0;
-  for (const std::string_view line : lines(list.text)) {
-    ++number;
-    if (line.empty() || line.starts_with('#') || line.starts_with(' ')) continue;
-    entries.push_back({std::string(line), number});
-  }
-  return entries;
-}
-
-// The manifest's name for an include path: a generated header is listed as its schema.
-std::string manifest_name(std::string_view header) {
-  constexpr std::string_view kGenerated = ".pb.h";
-  if (!header.ends_with(kGenerated)) return std::string(header);
-  return std::string(header.substr(0, header.size() - kGenerated.size())) + ".proto";
-}
-
-// The header or schema of ours that `line` includes or imports; empty if there is none.
-std::string_view included_by(std::string_view line) {
-  for (const std::string_view directive : {"#include \"", "import \"", "import public \""}) {
-    if (!line.starts_with(directive)) continue;
-    line.remove_prefix(directive.size());
-    const std::string_view path = line.substr(0, line.find('"'));
-    const bool ours =
-        path.starts_with("sim/") || path.starts_with("protocols/") || path.starts_with("tools/");
-    return ours ? path : std::string_view();
-  }
-  return {};
-}
-
-bool is_copied_by_users(std::string_view path) {
+bool is_for_users(std::string_view path) {
   return path.starts_with("docs/guide/") || path.starts_with("docs/reference/") ||
          path.starts_with("docs/examples/") || path.starts_with("nodes/") ||
          path.starts_with("exercises/");
 }
 
-class InterfaceCheck {
- public:
-  explicit InterfaceCheck(const std::vector<SourceFile>& tree) : tree_(tree) {}
-
-  Findings run() {
-    read_manifest();
-    for (const SourceFile& file : tree_) {
-      if (file.path == kMovedHeaders) read_moved_headers(file);
-    }
-    for (const SourceFile& file : tree_) {
-      if (file.path.starts_with(kReleasedLists)) check_released(file);
-      if (public_.contains(file.path) || is_copied_by_users(file.path)) check_included(file);
-    }
-    return findings_;
+// Our headers and schemas that `file` includes or, if it is a page, names. A generated header
+// counts as its schema.
+std::vector<std::string> headers_used_by(const SourceFile& file) {
+  static const Regex kInclude(
+      R"re((?:#include|import|import public) "((?:sim|protocols|tools)/.+)")re");
+  static const Regex kPath(R"(((?:sim|protocols|tools)/[\w/]+\.h)\b)");
+  std::vector<std::string> headers;
+  for (const RegexMatch& match : kInclude.search_all(file.text)) {
+    std::string header = match[1];
+    if (header.ends_with(".pb.h")) header.replace(header.size() - 4, 4, "proto");
+    headers.push_back(std::move(header));
   }
-
- private:
-  void report(const SourceFile& file, int line, const std::string& message) {
-    findings_.push_back({file.path, line, "public-interface", message});
+  if (file.path.ends_with(".md")) {
+    for (const RegexMatch& match : kPath.search_all(file.text)) headers.push_back(match[1]);
   }
+  return headers;
+}
 
-  void read_manifest() {
-    std::set<std::string_view> existing;
-    for (const SourceFile& file : tree_) existing.insert(file.path);
-    for (const SourceFile& file : tree_) {
-      if (file.path != kManifest) continue;
-      for (const auto& [path, line] : list_entries(file)) {
-        if (!existing.contains(path)) report(file, line, path + " does not exist");
-        if (!public_.insert(path).second) report(file, line, path + " is listed twice");
-      }
-    }
+// Each header that users need, with the first file that needs it.
+std::map<std::string, std::string> needed_headers(const std::vector<SourceFile>& tree) {
+  static const Regex kSpec(R"(protocols/\w+/spec\.h)");
+  std::map<std::string_view, const SourceFile*> files;
+  for (const SourceFile& file : tree) files[file.path] = &file;
+  std::map<std::string, std::string> needed;
+  std::vector<const SourceFile*> users;
+  for (const SourceFile& file : tree) {
+    if (kSpec.matches(file.path)) needed[file.path] = "its protocol";
+    if (kSpec.matches(file.path) || is_for_users(file.path)) users.push_back(&file);
   }
-
-  void read_moved_headers(const SourceFile& table) {
-    for (const auto& [row, line] : list_entries(table)) {
-      const size_t space = row.find(' ');
-      const std::string target = row.substr(space + 1);
-      forwarded_.insert(row.substr(0, space));
-      if (!public_.contains(manifest_name(target))) {
-        report(table, line, target + " is forwarded to, but is not in " + std::string(kManifest));
-      }
+  for (size_t i = 0; i < users.size(); ++i) {
+    for (const std::string& header : headers_used_by(*users[i])) {
+      if (files.contains(header) && needed.try_emplace(header, users[i]->path).second)
+        users.push_back(files.at(header));
     }
   }
-
-  void check_released(const SourceFile& list) {
-    for (const auto& [header, line] : list_entries(list)) {
-      if (public_.contains(manifest_name(header)) || forwarded_.contains(manifest_name(header)))
-        continue;
-      report(list, line,
-             header + " was released; it must be in " + std::string(kManifest) + " or in " +
-                 std::string(kMovedHeaders));
-    }
-  }
-
-  void check_included(const SourceFile& file) {
-    int number = 0;
-    for (const std::string_view line : lines(file.text)) {
-      ++number;
-      const std::string_view header = included_by(line);
-      if (header.empty() || public_.contains(manifest_name(header))) continue;
-      report(file, number,
-             std::string(header) + " is internal; do without it here, or add it to " +
-                 std::string(kManifest));
-    }
-  }
-
-  const std::vector<SourceFile>& tree_;
-  std::set<std::string> public_;
-  std::set<std::string> forwarded_;  // earlier paths of headers that moved
-  Findings findings_;
-};
+  return needed;
+}
 
 }  // namespace
 
 Findings check_public_interface(const std::vector<SourceFile>& tree) {
-  return InterfaceCheck(tree).run();
+  std::map<std::string, std::string> unlisted = needed_headers(tree);
+  Findings findings;
+  const auto report = [&](int line, const std::string& message) {
+    findings.push_back({std::string(kManifest), line, "public-interface", message});
+  };
+  for (const SourceFile& file : tree) {
+    if (file.path != kManifest) continue;
+    int number = 0;
+    for (const std::string_view line : lines(file.text)) {
+      ++number;
+      if (line.empty() || line.starts_with('#') || unlisted.erase(std::string(line)) > 0) continue;
+      report(number, std::string(line) + " is listed twice, or the manual does not need it");
+    }
+  }
+  for (const auto& [header, user] : unlisted)
+    report(0, std::string(header).append(" is missing; it is needed by ").append(user));
+  return findings;
 }
 
 }  // namespace seedbed::tidy

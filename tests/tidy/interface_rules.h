@@ -1,4 +1,4 @@
-// The rules that bound the public interface (docs/reference/compatibility.md).
+// The rule that bounds the public interface (docs/reference/compatibility.md).
 #pragma once
 
 #include <vector>
@@ -7,12 +7,12 @@
 
 namespace seedbed::tidy {
 
-// Checks the manifest of public headers, tools/dev/cmake/public_headers.txt, against `tree`:
+// Checks that tools/dev/cmake/public_headers.txt lists exactly these files of `tree`, each once:
 //
-// 1. Each file in the manifest exists and is listed once.
-// 2. Each header that a release installed (tests/released/headers*.txt) is in the manifest, or has
-//    a row in moved_headers.txt. The target of each such row is in the manifest.
-// 3. Public headers and schemas, guides, and what learners copy include only public headers.
+// 1. The headers and schemas that the manual, its examples and the templates include.
+// 2. The headers that a page of the manual names by their path.
+// 3. The spec.h of each protocol.
+// 4. Whatever those include.
 Findings check_public_interface(const std::vector<SourceFile>& tree);
 
 }  // namespace seedbed::tidy

@@ -13,13 +13,11 @@ namespace seedbed::tidy {
 namespace {
 
 constexpr const char* kManifest = "tools/dev/cmake/public_headers.txt";
-constexpr const char* kMoved = "tools/dev/cmake/moved_headers.txt";
 
 // The places of the findings in a small tree that keeps the rules, after `changes` to its files.
 std::string places_after(std::map<std::string, std::string> changes) {
   changes.insert({{kManifest, "# Public.\nsim/a.h\n\nsim/b.h\nsim/wire.proto\n"},
-                  {kMoved, "sim/old.h sim/b.h\n  using Old = New;\n"},
-                  {"tests/released/headers.txt", "sim/a.h\nsim/old.h\nsim/wire.pb.h\n"},
+                  {"docs/guide/a.md", "```cpp\n#include \"sim/a.h\"\n"},
                   {"sim/a.h", "#include \"sim/b.h\"\n#include \"sim/wire.pb.h\"\n"},
                   {"sim/a.cc", "#include \"sim/internal.h\"\n"},
                   {"sim/b.h", "#include <vector>\n"},
@@ -38,28 +36,24 @@ TEST(PublicInterface, AcceptsInternalHeadersThatOnlySourcesInclude) {
   EXPECT_EQ(places_after({}), "");
 }
 
-TEST(PublicInterface, KeepsEveryReleasedHeader) {
-  EXPECT_EQ(places_after({{kManifest, "sim/b.h\nsim/wire.proto\n"}}),
-            "tests/released/headers.txt:1 ");
-  EXPECT_EQ(places_after({{kMoved, ""}}), "tests/released/headers.txt:2 ");
-  EXPECT_EQ(places_after({{"tests/released/headers-2.txt", "sim/internal.h\n"}}),
-            "tests/released/headers-2.txt:1 ");
-}
-
-TEST(PublicInterface, ListsOnlyFilesThatExistAndEachOnce) {
+TEST(PublicInterface, ListsOnlyWhatTheManualNeedsAndEachOnce) {
   const std::string valid = "sim/a.h\nsim/b.h\nsim/wire.proto\n";
-  EXPECT_EQ(places_after({{kManifest, valid + "sim/gone.h\n"}}), std::string(kManifest) + ":4 ");
+  EXPECT_EQ(places_after({{kManifest, valid + "sim/internal.h\n"}}),
+            std::string(kManifest) + ":4 ");
   EXPECT_EQ(places_after({{kManifest, valid + "sim/a.h\n"}}), std::string(kManifest) + ":4 ");
 }
 
-TEST(PublicInterface, ReachesNoInternalHeader) {
+TEST(PublicInterface, ListsWhatTheManualIncludesOrNamesAndEachSpec) {
+  const std::string one_is_missing = std::string(kManifest) + ":0 ";
   const std::string include = "#include \"sim/internal.h\"\n";
-  EXPECT_EQ(places_after({{"sim/b.h", include}}), "sim/b.h:1 ");
-  EXPECT_EQ(places_after({{"sim/b.h", "#include \"sim/internal.pb.h\"\n"}}), "sim/b.h:1 ");
-  EXPECT_EQ(places_after({{"sim/wire.proto", "import \"sim/internal.proto\";\n"}}),
-            "sim/wire.proto:1 ");
-  EXPECT_EQ(places_after({{"docs/guide/a.md", "```cpp\n" + include}}), "docs/guide/a.md:2 ");
-  EXPECT_EQ(places_after({{kMoved, "sim/old.h sim/internal.h\n"}}), std::string(kMoved) + ":1 ");
+  EXPECT_EQ(places_after({{"sim/b.h", include}}), one_is_missing);
+  EXPECT_EQ(places_after({{"nodes/cpp/main.cc", include}}), one_is_missing);
+  EXPECT_EQ(places_after({{"docs/reference/b.md", "See `sim/internal.h`."}}), one_is_missing);
+  EXPECT_EQ(places_after({{"protocols/raft/spec.h", ""}}), one_is_missing);
+  EXPECT_EQ(
+      places_after({{"sim/wire.proto", "import \"sim/other.proto\";\n"}, {"sim/other.proto", ""}}),
+      one_is_missing);
+  EXPECT_EQ(places_after({{"docs/decisions/0001.md", "See `sim/internal.h`."}}), "");
 }
 
 TEST(Tree, HasABoundedPublicInterface) {

@@ -63,8 +63,8 @@ std::vector<Layer> layers_of_sim() {
        {"fmt/", "google/protobuf/"}},
       // What a scenario says about its programs. The loader and the command line read it too.
       {"sim/programs/plan/",
-       {"sim/core/", "sim/run/", "sim/os/process/quoted_word.h",
-        "sim/os/image/image_name.h", "sim/programs/supervision.pb.h"},
+       {"sim/core/", "sim/run/", "sim/os/process/quoted_word.h", "sim/os/image/image_name.h",
+        "sim/programs/supervision.pb.h"},
        {"fmt/", "sys/resource.h"}},
       // Runs the programs of users, for any protocol.
       {"sim/programs/",
@@ -126,6 +126,7 @@ std::vector<Layer> layers_over_runs() {
         "sim/os/supervisor/data/disk_callers.h",
         "sim/os/process/temporary_root.h",
         "sim/os/process/message_socket.h",
+        "sim/os/process/forked.h",
         "sim/os/process/real_deadline.h",
         "sim/os/process/host_limits.h",
         "sim/os/process/host/",

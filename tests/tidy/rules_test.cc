@@ -172,7 +172,7 @@ TEST(SentenceSearches, AreFoundInTheProductExceptInCompat) {
   for (const char* line : {"finding.message.find(\"hung\") != npos", "error.what().starts_with(kA)",
                            "run->reason.ends_with(\"ms\")", "if (reason_.rfind(':') > 0)"}) {
     EXPECT_EQ(check_sentence_searches({"tools/cli/a.cc", line}).size(), 1u) << line;
-    EXPECT_EQ(check_sentence_searches({"sim/check/compat/a.cc", line}).size(), 0u) << line;
+    EXPECT_EQ(check_sentence_searches({"sim/run/stored/a.cc", line}).size(), 0u) << line;
     EXPECT_EQ(check_sentence_searches({"tests/a.cc", line}).size(), 0u) << line;
   }
   EXPECT_EQ(check_sentence_searches({"sim/a.cc", "message.find('\\n'); messages_.find(3);"}).size(),
@@ -307,13 +307,6 @@ TEST(FolderSize, The51stFileIsFound) {
   EXPECT_EQ(check_folder_sizes(tree).size(), 0u);
   tree.push_back({"a/50.cc", ""});
   EXPECT_EQ(check_folder_sizes(tree).size(), 1u);
-}
-
-TEST(Compat, IsIncludedOnlyByItselfAndByTests) {
-  const std::string text = "#include \"sim/check/compat/old.h\"\n";
-  EXPECT_EQ(check_includes({"sim/check/new.cc", text}).size(), 1u);
-  EXPECT_EQ(check_includes({"sim/check/compat/old.cc", text}).size(), 0u);
-  EXPECT_EQ(check_includes({"tests/engine/check/old_test.cc", text}).size(), 0u);
 }
 
 TEST(PragmaOnce, IsNeededOnce) {

@@ -137,7 +137,7 @@ Findings check_timed_signals(const SourceFile& file) {
 }
 
 Findings check_sentence_searches(const SourceFile& file) {
-  if (!is_product_code(file.path) || file.path.find("/compat/") != std::string::npos) return {};
+  if (!is_product_code(file.path) || file.path.starts_with("sim/run/stored/")) return {};
   // Looking for the end of a line is formatting.
   static const Regex kSearch(
       R"(\b(message|reason|what|why|sentence|warning|gap|complaint|failure|difference|)"

@@ -28,7 +28,7 @@ Findings check_todos(const SourceFile& file);
 // No test signals a program after a fixed delay, which a busy machine makes too short.
 Findings check_timed_signals(const SourceFile& file);
 
-// The product searches no message, reason or other sentence, except in a folder compat/. Sentences
+// The product searches no message, reason or other sentence, except in sim/run/stored. Sentences
 // quote users' programs, and their wording changes; findings have fields.
 Findings check_sentence_searches(const SourceFile& file);
 

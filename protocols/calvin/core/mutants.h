@@ -32,23 +32,6 @@ enum class Mutant {
   kReadsOnlyOnRequest,
   kRefusesPendingReads,
   kOnlyLeaderWakesClients,
-
-  // The names of earlier releases.
-  kB01 = kReadsClock,
-  kB02 = kBlindWritesUnlocked,
-  kB03 = kMergesByArrival,
-  kB04 = kSkipsLateBatch,
-  kB05 = kCollidingLocks,
-  kB06 = kChecksOnlyLocalKeys,
-  kB07 = kOnlyLeaderRecordsRestart,
-  kB08 = kResendsCurrentValue,
-  kB09 = kProposesLoggedRequests,
-  kB10 = kNoEmptyBatches,
-  kB11 = kFuzzyCheckpoint,
-  kB12 = kReadsBypassLog,
-  kB13 = kDelaysRemoteWrites,
-  kB14 = kReusesEpochNumbers,
-  kCh07 = kNoLog,
 };
 
 using MutantInfo = seedbed::PlantedBug<Mutant>;

@@ -3,7 +3,7 @@
 // 6). A replica's text is the characters whose insertion it has seen and whose deletion it has not.
 //
 // It shares no code with protocols/parts/text/text.h. A test compares it with the literal
-// definition in protocols/parts/text/definition.h, which is too slow for long runs.
+// definition in tests/systems/text/definition/definition.h, which is too slow for long runs.
 #pragma once
 
 #include <cstddef>

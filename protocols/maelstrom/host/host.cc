@@ -131,8 +131,7 @@ void Host::report_level() {
 
 // The timers of a watched program do not follow virtual time, so the checks must know of them.
 void Host::look_for_timers() {
-  if (may_have_timer_ || level() != Level::kUnmodified || !runner_->may_have_timer())
-    return;
+  if (may_have_timer_ || level() != Level::kUnmodified || !runner_->may_have_timer()) return;
   may_have_timer_ = true;
   env_.reached("maelstrom.pending_timer");
 }

@@ -48,7 +48,9 @@ class ExecHost final : public Process {
     emit(exec_names::kExit, *job_->status, "");
     if (runner_) runner_->conclude(machine_, job_->succeeded());
     if (!job_->succeeded())
-      machine_.break_down({.cause = Cause::kExit, .what = guest::describe_status(*job_->status), .process_end = guest::process_end_of(job_->status)});
+      machine_.break_down({.cause = Cause::kExit,
+                           .what = guest::describe_status(*job_->status),
+                           .process_end = guest::process_end_of(job_->status)});
     machine_.end_run();
   }
 

@@ -82,8 +82,9 @@ void RunnerLink::conclude(programs::Machine& machine, bool has_succeeded) {
   const std::optional<TestEnd> end = end_of_tests(results);
   if (end == TestEnd::kPassed) return;
   if (end == TestEnd::kFailed)
-    machine.break_down(
-        {.cause = Cause::kExit, .what = "exited with status 0, although the test failed", .process_end = "status 0"});
+    machine.break_down({.cause = Cause::kExit,
+                        .what = "exited with status 0, although the test failed",
+                        .process_end = "status 0"});
   if (end == TestEnd::kSkipped) programs::reach(env, exec_names::kSkippedProbe);
   machine.break_down(programs::not_tested(!end ? "ended without a result of the test"
                                           : end == TestEnd::kSkipped ? "skipped the test"

@@ -120,9 +120,8 @@ bool ask_until_answered(programs::Machine& server, std::vector<int> open) {
     const programs::LateLooks& looks = *server.shared().looks;
     const bool all_have_rows =
         std::ranges::all_of(open, [&](int one) { return late.contains(one); });
-    server.env().sleep(all_have_rows
-                           ? looks.long_pause_after(server.shared().end_of_faults())
-                           : looks.pause_after(server.shared().end_of_faults(), pause));
+    server.env().sleep(all_have_rows ? looks.long_pause_after(server.shared().end_of_faults())
+                                     : looks.pause_after(server.shared().end_of_faults(), pause));
   }
 }
 

@@ -10,8 +10,8 @@
 #include "sim/explore/campaign/ending.h"
 #include "sim/programs/plan/program_plan.h"
 #include "sim/programs/requests/example_scenario.h"
-#include "sim/run/assignment.h"
 #include "sim/programs/requests/present_requests.h"
+#include "sim/run/assignment.h"
 
 namespace seedbed {
 namespace {

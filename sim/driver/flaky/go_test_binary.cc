@@ -83,5 +83,4 @@ std::optional<std::string> go_test_line(const std::vector<std::string>& command,
   return line;
 }
 
-
 }  // namespace seedbed

@@ -9,7 +9,7 @@
 namespace seedbed {
 
 std::string failure_without_faults(const Scenario& scenario) {
-  Forked trial([&] {
+  const auto trial = [&] {
     Runner runner;
     const Reproducer calm{.scenario = resolve(scenario, 1), .seed = 1};  // its script is empty
     const RunResult result = replay(runner, calm);
@@ -17,8 +17,8 @@ std::string failure_without_faults(const Scenario& scenario) {
     const Diagnosis& why = result.diagnosis;
     return fmt::format("{} {} {} {} {} {}", to_string(result.verdict), result.reason_check,
                        why.role, why.process_end, why.exception, why.site);
-  });
-  return trial.wait(std::nullopt).value_or("");
+  };
+  return result_in_fork(trial).value_or("");
 }
 
 }  // namespace seedbed

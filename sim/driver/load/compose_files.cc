@@ -58,7 +58,7 @@ ComposeDraft read_compose_files(const std::vector<std::filesystem::path>& files,
                    .has_only_tests = translation.has_only_tests,
                    .lacks_env_file = project.lacks_env_file,
                    .ports = std::move(translation.ports),
-.written = project.written};
+                   .written = project.written};
   return {.project = std::move(project), .draft = std::move(draft)};
 }
 

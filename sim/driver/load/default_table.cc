@@ -122,8 +122,7 @@ DefaultValue time_for_failover(const DefaultFacts& facts, const DefaultRow& row)
   const auto has_replicas = [](const run::Role& role) {
     return !role.client() && count_of(role) > 1;
   };
-  if (std::ranges::none_of(facts.data().role(), has_replicas))
-    return std::nullopt;
+  if (std::ranges::none_of(facts.data().role(), has_replicas)) return std::nullopt;
   if (!facts.draft.states("faults.end_ms")) return std::string(row.value);
   return time_text(std::min<int64_t>(number_of(row.value), facts.data().faults().end_ms()));
 }
@@ -152,11 +151,10 @@ constexpr DefaultRule kIfNothingAtRest{"without `check_health` and `no_rows`",
 constexpr DefaultRule kIfAdapter{"with an adapter", value_if<has_adapter>};
 constexpr DefaultRule kUnlessListed{"unless `faults.rate` has that fault", rate_unless_listed};
 constexpr DefaultRule kAfterBegin{"counted from `begin_ms`", time_after_begin};
-constexpr DefaultRule kEndOfJson{
-    "without the default faults; counted from `begin_ms`", end_of_json_faults};
-constexpr DefaultRule kEndOfCompose{
-    "with a `dose`, a `rate` or a swarm; counted from `begin_ms`",
-    end_of_compose_faults};
+constexpr DefaultRule kEndOfJson{"without the default faults; counted from `begin_ms`",
+                                 end_of_json_faults};
+constexpr DefaultRule kEndOfCompose{"with a `dose`, a `rate` or a swarm; counted from `begin_ms`",
+                                    end_of_compose_faults};
 constexpr DefaultRule kStartPeriods{"the usual time, plus the start periods of all health checks",
                                     setup_with_start_periods};
 constexpr DefaultRule kFinalReads{
@@ -166,8 +164,7 @@ constexpr DefaultRule kEarlyFinalTurns{
     "the longest `after_ms` of `lost_writes`, or 0; none with `eventual`, or if that is a quarter "
     "of `progress_ms` or more",
     time_of_early_final_turns};
-constexpr DefaultRule kFailover{
-    "with replicas; at most a stated `end_ms`", time_for_failover};
+constexpr DefaultRule kFailover{"with replicas; at most a stated `end_ms`", time_for_failover};
 
 using enum DefaultScope;
 

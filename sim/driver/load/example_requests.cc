@@ -5,15 +5,15 @@
 #include <algorithm>
 
 #include "sim/core/check.h"
+#include "sim/core/hash.h"
 #include "sim/core/join.h"
+#include "sim/explore/reproducer/replay/manifest.h"
 #include "sim/os/process/variables.h"
 #include "sim/programs/plan/options.pb.h"
 #include "sim/programs/plan/program_plan.h"
 #include "sim/programs/requests/example_scenario.h"
 #include "sim/programs/requests/files/headers.h"
 #include "sim/programs/requests/files/request_files.h"
-#include "sim/core/hash.h"
-#include "sim/explore/reproducer/replay/manifest.h"
 
 namespace seedbed {
 namespace {

@@ -2,10 +2,10 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <filesystem>
 #include <memory>
 #include <utility>
-#include <algorithm>
 
 #include "sim/core/check.h"
 #include "sim/core/join.h"
@@ -17,6 +17,7 @@
 #include "sim/driver/load/program_files.h"
 #include "sim/driver/load/readers.h"
 #include "sim/driver/load/settings.h"
+#include "sim/driver/load/written_digest.h"
 #include "sim/explore/campaign/detection.h"
 #include "sim/os/process/command.h"
 #include "sim/os/secrets/secrets.h"
@@ -29,10 +30,9 @@
 #include "sim/run/plan/subject.h"
 #include "sim/run/roles/drawn_settings.h"
 #include "sim/run/roles/program_roles.h"
+#include "sim/run/stored/retired_fields.h"
 #include "sim/run/text/text_blocks.h"
 #include "sim/run/text/unvalidated_scenario.h"
-#include "sim/run/stored/retired_fields.h"
-#include "sim/driver/load/written_digest.h"
 
 namespace seedbed {
 namespace {

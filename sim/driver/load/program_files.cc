@@ -18,8 +18,8 @@
 #include "sim/core/hash.h"
 #include "sim/driver/load/named_images.h"
 #include "sim/driver/load/named_programs.h"
-#include "sim/explore/child.h"
 #include "sim/explore/reproducer/replay/limit_endings.h"
+#include "sim/os/process/forked.h"
 #include "sim/os/process/test_template.h"
 #include "sim/os/secrets/gate.h"
 #include "sim/os/secrets/secrets.h"
@@ -41,7 +41,8 @@ using Paths = std::set<std::filesystem::path>;
 
 // Runs the scenario once in a child process, and returns the files that its programs opened.
 Paths files_opened_in_trial(Scenario scenario) {
-  std::istringstream lines(in_child([&] {
+  const auto trial_run = [&] {
+    become_child();
     scenario.data.set_real_time(false);
     set_fields(scenario, std::vector<std::string>{"options.supervision.level=SUPERVISED",
                                                   "options.show_stderr=false"});
@@ -53,7 +54,8 @@ Paths files_opened_in_trial(Scenario scenario) {
     std::string text;
     for (const std::string& path : trial.programs->log.inputs()) text += path + '\0';
     return text;
-  }));
+  };
+  std::istringstream lines(result_in_fork(trial_run).value_or(""));
   Paths paths;
   for (std::string path; std::getline(lines, path, '\0');) paths.insert(path);
   return paths;

@@ -4,14 +4,14 @@
 
 #include <filesystem>
 
+#include "sim/core/check.h"
 #include "sim/core/hash.h"
 #include "sim/core/join.h"
 #include "sim/driver/load/example_requests.h"
 #include "sim/os/process/host/host_view.h"
 #include "sim/os/process/host/project.h"
-#include "sim/os/secrets/secrets.h"
-#include "sim/core/check.h"
 #include "sim/os/secrets/gate.h"
+#include "sim/os/secrets/secrets.h"
 
 namespace seedbed {
 namespace {

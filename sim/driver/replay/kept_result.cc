@@ -9,10 +9,10 @@
 #include "sim/core/check.h"
 #include "sim/driver/examples/trials.h"
 #include "sim/driver/flaky/kept_failure.h"
+#include "sim/driver/replay/present_scenario.h"
 #include "sim/explore/reproducer/replay/differences.h"
 #include "sim/explore/reproducer/replay/failure_identity.h"
 #include "sim/run/plan/subject.h"
-#include "sim/driver/replay/present_scenario.h"
 
 namespace seedbed {
 namespace {
@@ -49,8 +49,9 @@ class KeptJudgement {
     std::optional<RegressionResult> in_recorded;
     if (result_.ok && may_be_hidden) in_recorded = check_recorded_scenario();
     const bool has_run_recorded = in_recorded.has_value();
-    const Differences found = has_run_recorded ? differences_in(recorded_.scenario, in_recorded->run)
-                                               : differences_in(ready_.present, result_.run);
+    const Differences found = has_run_recorded
+                                  ? differences_in(recorded_.scenario, in_recorded->run)
+                                  : differences_in(ready_.present, result_.run);
     kept_.programs_changed = found.programs_changed || !ready_.known_changes.empty();
     if (result_.is_other_failure) describe_other_failure();
     if (has_run_recorded && in_recorded->failing && !in_recorded->is_other_failure) {
@@ -88,9 +89,11 @@ class KeptJudgement {
   // The present scenario passes, and the recorded one still has the failure.
   void judge_hidden_failure(ScenarioEdit edit, RegressionResult in_recorded) {
     if (edit == ScenarioEdit::kUnknown) {
-      kept_.differences = {"the fix may be in your scenario, or a new default of Seedbed may hide the bug",
-                           "with the recorded scenario, it " + in_recorded.what};
-      return leave_undecided("passes with the present scenario, but still fails with the recorded one");
+      kept_.differences = {
+          "the fix may be in your scenario, or a new default of Seedbed may hide the bug",
+          "with the recorded scenario, it " + in_recorded.what};
+      return leave_undecided(
+          "passes with the present scenario, but still fails with the recorded one");
     }
     result_ = std::move(in_recorded);
     kept_.has_other_defaults = false;  // this result is that of the recorded scenario

@@ -21,8 +21,8 @@ struct KeptResult {
   RegressionResult result = {};
   bool has_programs = false;  // and no planted bug
   bool is_unusable = false;   // its scenario is invalid, or a program is absent or cannot be built
-  bool programs_changed = false;              // as far as is known
-  bool has_other_programs = false;            // than a replay of the file would run
+  bool programs_changed = false;    // as far as is known
+  bool has_other_programs = false;  // than a replay of the file would run
   bool has_other_defaults = false;  // so the scenario differs, although the user has not changed it
   // Another revision has recorded it, and its runs do not show whether its bug is fixed.
   bool is_undecided_after_upgrade = false;

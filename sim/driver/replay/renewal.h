@@ -12,7 +12,7 @@
 namespace seedbed {
 
 struct Renewal {
-  KeptResult kept;                   // of the renewed reproducer, which was written only if it is ok
+  KeptResult kept;  // of the renewed reproducer, which was written only if it is ok
   std::vector<std::string> changes;  // a sentence for each part that was replaced or dropped
 };
 

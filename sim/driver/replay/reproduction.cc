@@ -46,7 +46,8 @@ bool add_other_causes(const Reproducer& reproducer, const RunResult& result,
           .push_back(std::move(doubt));
   }
   const bool has_manifest = !reproducer.manifest.kernel().empty();
-  const bool inputs_differ = is_other_revision || (has_manifest ? !differences.is_empty() : differences.programs_changed);
+  const bool inputs_differ =
+      is_other_revision || (has_manifest ? !differences.is_empty() : differences.programs_changed);
   if (reproducer.is_edited) likely.insert(likely.begin(), "the reproducer has been edited");
   if (!has_manifest && !differences.programs_changed)
     differences.possible.emplace_back("the reproducer has no manifest to compare with");

@@ -38,7 +38,9 @@ void replay_kept_file(Cycle& cycle, const std::string& file, const TestPlan& pla
   const auto guard = plan.guard(file);
   const bool is_command = is_of_exec(kept->reproducer.scenario);
   KeptOptions options;
-  if (!is_command) options.code.scenario = LoadedScenario{.scenario = present, .lacks_env_file = plan.lacks_env_file};
+  if (!is_command)
+    options.code.scenario =
+        LoadedScenario{.scenario = present, .lacks_env_file = plan.lacks_env_file};
   const KeptResult judged = cycle.replay(*kept, options);
   const RegressionResult& result = judged.result;
   if (!judged.remark.empty()) test.warnings.push_back(fmt::format("{}: {}", file, judged.remark));
@@ -68,7 +70,8 @@ void replay_kept_file(Cycle& cycle, const std::string& file, const TestPlan& pla
     test.source_of_failing =
         result.nearby_runs == 0 ? "a kept reproducer" : "near a kept reproducer";
     test.failing = result.failing.value_or(kept->reproducer);
-  } else if (!result.ok && (is_command || awaits_renewal)) {  // no hunt of this test makes up for it
+  } else if (!result.ok &&
+             (is_command || awaits_renewal)) {  // no hunt of this test makes up for it
     test.outcome = TestOutcome::kInconclusive;
     test.message = fmt::format("the kept reproducer {} has shown nothing: {}", file, result.what);
     if (result.needs_renewal) test.message += "\n`regress --renew` fits it to the present code.";

@@ -38,7 +38,7 @@ struct CampaignFinding {
   // It is that of the hunt's calm run, which has no faults. If `reproducer` is not empty, the seed
   // alone gives another run.
   bool calm = false;
-  // Internal: the reproducer of a seed of programs that was run twice, which spares a third run.
+  // The reproducer of a seed of programs that was run twice, which spares a third run.
   // Or that of an explorer's trial, once `reproducer` has been shrunk.
   std::string recording{};
 };
@@ -103,7 +103,7 @@ struct Kept {
   // The seeds by RunRecord::check_summary. Lacks those that releases up to 3b3874d2 ran.
   std::map<std::string, SeedSet> by_check_summary;
   std::vector<SummedRuns> parts{};   // what the sums of `totals` are made of
-  std::set<std::string> controls{};  // internal: serialized records of calm runs and controls
+  std::set<std::string> controls{};  // serialized records of calm runs and controls
 };
 
 // Adds `count` to the entry of that name, which is made at the end if there is none.

@@ -113,7 +113,7 @@ class Store {
                            const std::string& reproduce);
   void remove_finding_of_file(const std::string& file);
 
-  // Internal: adds an element of Kept::controls at once. Throws StoreError.
+  // Adds an element of Kept::controls at once. Throws StoreError.
   void add_control(size_t scenario, const std::string& record);
 
   const std::string& path() const { return path_; }

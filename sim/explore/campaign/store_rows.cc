@@ -7,7 +7,6 @@
 #include <map>
 #include <utility>
 
-#include "sim/run/stored/stored_sentence.h"
 #include "sim/core/check.h"
 #include "sim/core/hash.h"
 #include "sim/core/join.h"
@@ -16,6 +15,7 @@
 #include "sim/explore/campaign/merge.h"
 #include "sim/explore/campaign/shard.h"
 #include "sim/os/secrets/secrets.h"
+#include "sim/run/stored/stored_sentence.h"
 
 namespace seedbed {
 namespace {

@@ -74,7 +74,7 @@ class Explorer {
   Explorer(const Explorer&) = delete;
   Explorer& operator=(const Explorer&) = delete;
 
-  // Internal. Lets `auto` cut the power at the moments that the calm run has shown.
+  // Lets `auto` cut the power at the moments that the calm run has shown.
   void learn_from(const explore::ControlRecord& calm);
   // Chooses the next trial without running anything. The result is valid until the next call.
   const Trial& plan(uint64_t seed);

@@ -61,7 +61,8 @@ RegressionResult check_regression(Runner& runner, const Reproducer& reproducer) 
     result.ok = !broke_anything(planted) && !result.stale && checked;
     result.needs_renewal = !broke_anything(planted) && result.stale && checked;
     result.what = broke_anything(planted) ? "is back: " + finding(planted)
-                  : result.needs_renewal  ? "no longer fits: no check fails, but a part of its script has not happened"
+                  : result.needs_renewal
+                      ? "no longer fits: no check fails, but a part of its script has not happened"
                   : checked                            ? "stays fixed"
                   : is_resource_limit(planted.run_end) ? planted.reason
                                                        : reproducer.check + " had nothing to judge";

@@ -10,7 +10,6 @@
 #include <set>
 #include <utility>
 
-#include "sim/run/stored/stored_sentence.h"
 #include "sim/core/check.h"
 #include "sim/core/hash.h"
 #include "sim/explore/reproducer.pb.h"
@@ -29,10 +28,11 @@
 #include "sim/run/plan/requests.h"
 #include "sim/run/plan/subject.h"
 #include "sim/run/simulation.h"
+#include "sim/run/stored/absent_fields.h"
+#include "sim/run/stored/stored_sentence.h"
 #include "sim/run/text/text_blocks.h"
 #include "sim/run/text_error.h"
 #include "sim/trace/frame.h"
-#include "sim/run/stored/absent_fields.h"
 
 namespace seedbed {
 namespace {
@@ -160,9 +160,9 @@ ScenarioOrigin read_origin(const explore::Origin& origin, std::string_view place
       .settings = {origin.set().begin(), origin.set().end()},
       .hash = hash_from(origin.hash(), place, "origin.hash"),
       .build = origin.has_build() ? std::make_shared<explore::TestBuild>(origin.build()) : nullptr,
-      .finding = origin.has_finding() ? std::make_shared<explore::ExecFinding>(origin.finding())
-                                      : nullptr,
-.written = hash_from(origin.written(), place, "origin.written")};
+      .finding =
+          origin.has_finding() ? std::make_shared<explore::ExecFinding>(origin.finding()) : nullptr,
+      .written = hash_from(origin.written(), place, "origin.written")};
 }
 
 // Of the script and the scenario in the text of a reproducer, without their white space.
@@ -299,7 +299,7 @@ Reproducer parse_reproducer(std::string_view text, std::string_view place,
       .output = read.output(),
       .manifest = read.manifest(),
       .is_edited = read.has_manifest() && read.manifest().text() != digest_of_run_in(text),
-.is_renewed = read.renewed()};
+      .is_renewed = read.renewed()};
   if (subject_of(reproducer.scenario).is_users_code) {
     reproducer.diagnosis = read.has_diagnosis()
                                ? from_wire(read.diagnosis())

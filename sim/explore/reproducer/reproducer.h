@@ -31,7 +31,7 @@ struct ScenarioOrigin {
   uint64_t hash = 0;                    // hash_of_scenario(); 0: it and `settings` are unknown
   std::shared_ptr<const explore::TestBuild> build{};      // null unless a suite built it
   std::shared_ptr<const explore::ExecFinding> finding{};  // null unless `exec` found it
-  uint64_t written = 0;  // Scenario::written
+  uint64_t written = 0;                                   // Scenario::written
 };
 
 // Of a scenario that is not resolved. It does not depend on directories, and is never 0.

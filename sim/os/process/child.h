@@ -55,7 +55,10 @@ class ChildFailure : public std::runtime_error {
  public:
   explicit ChildFailure(const std::string& what, Cause why = Cause::kError, std::string lines = {},
                         std::string end = {})
-      : std::runtime_error(what), cause(why), output(std::move(lines)), process_end(std::move(end)) {}
+      : std::runtime_error(what),
+        cause(why),
+        output(std::move(lines)),
+        process_end(std::move(end)) {}
 
   Cause cause;
   std::string output;       // the program's last lines, if only the thrower has them

@@ -1,18 +1,19 @@
 #include "sim/os/process/forked.h"
 
-#include <fcntl.h>
 #include <poll.h>
+#include <sys/prctl.h>
+#include <sys/resource.h>
+#include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <csignal>
 #include <cstdio>
 #include <exception>
-#include <string_view>
 #include <system_error>
+#include <utility>
 
 #include "sim/os/process/process_tree.h"
 #include "sim/os/process/usage_clock.h"
@@ -22,69 +23,87 @@ namespace {
 
 constexpr std::chrono::milliseconds kForkSamplePeriod{200};
 
-[[noreturn]] void work_and_exit(const std::function<std::string()>& work, int pipe) {
+[[noreturn]] void work_and_exit(const Forked::Work& work, const MessageSocket& parent) {
   adopt_orphans();
   dup2(STDERR_FILENO, STDOUT_FILENO);
-  std::string result;
   try {
-    result = work();
+    work(parent);
   } catch (const std::exception& error) {
     std::fprintf(stderr, "%s\n", error.what());
   }
   end_own_descendants();
-  for (std::string_view rest = result; !rest.empty();) {
-    const ssize_t written = write(pipe, rest.data(), rest.size());
-    if (written < 0 && errno != EINTR) break;
-    rest.remove_prefix(static_cast<size_t>(std::max<ssize_t>(written, 0)));
-  }
   _exit(0);
 }
 
 }  // namespace
 
-Forked::Forked(const std::function<std::string()>& work) {
+Forked::Forked(const Work& work) {
   std::array<int, 2> ends{};
-  if (pipe2(ends.data(), O_CLOEXEC) != 0)
-    throw std::system_error(errno, std::generic_category(), "pipe");
+  if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) != 0)
+    throw std::system_error(errno, std::generic_category(), "no worker could be started");
   std::fflush(nullptr);
   pid_ = fork();
-  if (pid_ == 0) work_and_exit(work, ends[1]);
   const int error = errno;
+  if (pid_ == 0) {
+    close(ends[0]);
+    work_and_exit(work, {ends[1]});
+  }
   close(ends[1]);
-  pipe_ = ends[0];
+  socket_.descriptor = ends[0];
   if (pid_ > 0) return;
-  close(pipe_);
-  throw std::system_error(error, std::generic_category(), "fork");
+  close(ends[0]);
+  throw std::system_error(error, std::generic_category(), "no worker could be started");
 }
 
 Forked::~Forked() {
-  kill(pid_, SIGSTOP);  // the fork must start nothing new
-  kill_descendants(pid_);
-  kill(pid_, SIGKILL);
-  while (waitpid(pid_, nullptr, 0) < 0 && errno == EINTR) {
+  if (pid_ > 0) {
+    kill(pid_, SIGSTOP);  // the fork must start nothing new
+    kill_descendants(pid_);
+    kill(pid_, SIGKILL);
   }
-  close(pipe_);
+  finish();
+  close(socket_.descriptor);
 }
 
-bool Forked::receive() {
-  std::array<char, 4096> buffer{};
-  const ssize_t size = read(pipe_, buffer.data(), buffer.size());
-  if (size > 0) result_.append(buffer.data(), static_cast<size_t>(size));
-  return size == 0 || (size < 0 && errno != EINTR);
+void Forked::finish() {
+  shutdown(socket_.descriptor, SHUT_RDWR);  // later forks have inherited the descriptor
+  while (pid_ > 0 && waitpid(pid_, nullptr, 0) < 0 && errno == EINTR) {
+  }
+  pid_ = -1;
 }
 
-std::optional<std::string> Forked::wait(std::optional<std::chrono::milliseconds> limit) {
+Forked::Work sending_result_of(std::function<std::string()> compute) {
+  return [compute = std::move(compute)](const MessageSocket& parent) {
+    const std::string result = compute();
+    end_own_descendants();
+    parent.send(result);
+  };
+}
+
+std::optional<std::string> result_in_fork(std::function<std::string()> compute,
+                                          std::optional<std::chrono::milliseconds> limit) {
+  const Forked fork(sending_result_of(std::move(compute)));
   UsageClock clock(kForkSamplePeriod);
   clock.resume();
   clock.add({});  // the fork counts from its start
   for (;;) {
-    pollfd input{pipe_, POLLIN, 0};
-    const int ready = poll(&input, 1, limit ? static_cast<int>(kForkSamplePeriod.count()) : -1);
-    if (ready > 0 && receive()) return result_;
+    pollfd input{fork.socket().descriptor, POLLIN, 0};
+    if (poll(&input, 1, limit ? static_cast<int>(kForkSamplePeriod.count()) : -1) > 0)
+      return fork.socket().receive().value_or("");
     if (!limit || !clock.is_due()) continue;
-    clock.add(usage_of_trees({pid_}));
+    clock.add(usage_of_trees({fork.pid()}));
     if (clock.used() > *limit) return std::nullopt;
   }
+}
+
+void become_child() {
+  prctl(PR_SET_PDEATHSIG, SIGKILL);
+  std::signal(SIGINT, SIG_IGN);
+  for (const int fatal : {SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGABRT, SIGTERM}) {
+    std::signal(fatal, SIG_DFL);
+  }
+  const rlimit no_core{0, 0};
+  setrlimit(RLIMIT_CORE, &no_core);
 }
 
 }  // namespace seedbed

@@ -155,9 +155,8 @@ std::string dump_beginning_with(const Kernel& kernel, std::vector<const Thread*>
     text += fmt::format("{} {}\n", title_in_dump(*threads[i]), activity_of(kernel, *threads[i]));
     const Tracee& tracee = threads[i]->tracee;
     const std::vector<Frame> native = call_stack_of(tracee, kMaxDumpedFrames);
-    if (const std::string unread = unreadable_python(tracee, native);
-        !unread.empty()) {
-        text += fmt::format("  (Seedbed cannot read the frames of {})\n", unread);
+    if (const std::string unread = unreadable_python(tracee, native); !unread.empty()) {
+      text += fmt::format("  (Seedbed cannot read the frames of {})\n", unread);
     } else {
       for (const ScriptFrame& frame : python_frames_of(tracee, native, kMaxDumpedFrames))
         text += fmt::format("  {}\n", frame.text());

@@ -115,9 +115,7 @@ class Stretch {
     }
     if (tracee_.is_at_call_entry()) {
       const SystemCall call = tracee_.registers().call();
-      if (changes_only_memory(call) && 
-          needs_placement(call))
-        return place_mapping(call);
+      if (changes_only_memory(call) && needs_placement(call)) return place_mapping(call);
       if (changes_only_memory(call) && host_limits_memory()) return execute_memory_call();
     }
     return handle(with_traps([&] {
@@ -308,8 +306,7 @@ class Stretch {
       SpinProbe probe = probe_within({.steps = kStepsOfProbeAfterSurvey});
       if (probe.stop || !probe.cycle.instructions.empty()) return probe;
     }
-    const bool reads_clock = 
-                             read_clock_at_ >= Duration(step_limit(kernel_)) / kPartsOfStepLimit;
+    const bool reads_clock = read_clock_at_ >= Duration(step_limit(kernel_)) / kPartsOfStepLimit;
     if (is_overdue && reads_clock && !loop.waits) fail_as_untimed(kernel_, thread_);
     if (may_repeat && !loop.stop &&
         (loop.waits || is_overdue || elapsed_ >= kPatienceWithLoop || SpinSites::has_seen(loop)))

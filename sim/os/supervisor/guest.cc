@@ -33,8 +33,7 @@ void join_world(Kernel& kernel, Port& port) {
   kernel.port = &port;
   kernel.entropy = port.random_bits();
   kernel.vdso.clock().monotonic = {};
-  kernel.vdso.clock().until_slow_reading =
-      kReadingsPerSlowOne;
+  kernel.vdso.clock().until_slow_reading = kReadingsPerSlowOne;
   kernel.synchronize_clock();
   kernel.advance_clock(kernel.options.start_delay);
   kernel.started = kernel.now();
@@ -186,7 +185,8 @@ std::optional<Duration> Guest::run(Port& port, Until until) {
     throw ChildFailure(fmt::format("could not be supervised ({})", error.what()));
   }
   if (wait != Duration::zero() && kernel_->output->writer_closed) {
-    throw ChildFailure(describe_end(kernel_->exit_status), Cause::kExit, "", process_end_of(kernel_->exit_status));
+    throw ChildFailure(describe_end(kernel_->exit_status), Cause::kExit, "",
+                       process_end_of(kernel_->exit_status));
   }
   is_idle_ = !wait;
   if (!wait) return std::nullopt;

@@ -74,8 +74,7 @@ void rewrite_auxiliary_vector(Kernel& kernel, Thread& thread, const Image& image
       case AT_EUID: entry.a_un.a_val = who.user.effective; break;
       case AT_GID: entry.a_un.a_val = who.group.real; break;
       case AT_EGID: entry.a_un.a_val = who.group.effective; break;
-      default:
-entry.a_un.a_val = virtual_auxiliary_value(entry.a_type).value_or(entry.a_un.a_val);
+      default: entry.a_un.a_val = virtual_auxiliary_value(entry.a_type).value_or(entry.a_un.a_val);
     }
     vector.append(reinterpret_cast<const char*>(&entry), sizeof(entry));
   } while (entry.a_type != AT_NULL);

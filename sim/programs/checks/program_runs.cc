@@ -76,8 +76,10 @@ class ProgramRuns final : public RecordsCheck {
   }
 
   Diagnosis diagnose(NodeId node, const Breakdown& breakdown) {
-    Diagnosis diagnosis{
-        .cause = breakdown.cause, .role = run().role(node), .output = breakdown.output, .process_end = breakdown.process_end};
+    Diagnosis diagnosis{.cause = breakdown.cause,
+                        .role = run().role(node),
+                        .output = breakdown.output,
+                        .process_end = breakdown.process_end};
     if (diagnosis.process_end.empty()) return diagnosis;
     read_crash_report(breakdown.output, diagnosis);
     if (diagnosis.exception.empty() || !diagnosis.site.empty()) return diagnosis;

@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <string_view>
 
-#include "sim/run/stored/stored_sentence.h"
 #include "sim/programs/node/world_port.h"
 #include "sim/run/evidence/probe_codec.h"
 #include "sim/run/roles/program_roles.h"
+#include "sim/run/stored/stored_sentence.h"
 
 namespace seedbed::programs {
 namespace {

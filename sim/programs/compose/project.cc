@@ -6,11 +6,11 @@
 #include <set>
 #include <utility>
 
+#include "sim/core/hash.h"
 #include "sim/programs/compose/env_file.h"
 #include "sim/programs/compose/project_files.h"
 #include "sim/programs/compose/service_keys.h"
 #include "sim/programs/compose/text_file.h"
-#include "sim/core/hash.h"
 
 namespace seedbed::compose_file {
 namespace {
@@ -294,7 +294,8 @@ Project read_once(const std::vector<std::filesystem::path>& files, Variables env
 
 std::filesystem::path dockerfile_of(const Service& service) {
   const Tree& name = service.keys["build"]["dockerfile"];
-  return std::filesystem::path(service.build_context) / (name.is_null() ? "Dockerfile" : name.text());
+  return std::filesystem::path(service.build_context) /
+         (name.is_null() ? "Dockerfile" : name.text());
 }
 
 Project read_project(const std::vector<std::filesystem::path>& files,

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/core/hash.h"
 #include "sim/core/strings.h"
 #include "sim/os/secrets/secrets.h"
 #include "sim/programs/compose/env_file.h"
@@ -12,7 +13,6 @@
 #include "sim/programs/compose/merge.h"
 #include "sim/programs/compose/text_file.h"
 #include "sim/programs/compose/yaml_reader.h"
-#include "sim/core/hash.h"
 
 namespace seedbed::compose_file {
 namespace {

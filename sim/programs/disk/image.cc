@@ -71,10 +71,9 @@ guest::DataImage make_image(const ChildCommand& command, const guest::GuestOptio
   const auto log = std::make_shared<guest::CallLog>();
   guest::Location root{.path = guest::kDataDirectory};
   files->create(root, S_IFDIR | 0700, {});
-  run_image_command(command, {.limits = node.limits,
-                              .files = files,
-                              .log = log,
-                              .credentials = node.credentials});
+  run_image_command(
+      command,
+      {.limits = node.limits, .files = files, .log = log, .credentials = node.credentials});
   // Linux itself opens the first executable, its interpreter, and the loaders of all programs.
   for (const std::string& path : log->inputs()) inputs.note_with_loader(path);
   guest::DataImage image;

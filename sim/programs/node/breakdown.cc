@@ -4,7 +4,6 @@
 
 #include <utility>
 
-#include "sim/run/stored/stored_sentence.h"
 #include "sim/os/process/host_limits.h"
 #include "sim/os/process/inspection.h"
 #include "sim/os/process/stderr_summary.h"
@@ -12,6 +11,7 @@
 #include "sim/os/supervisor/work/untimed_work.h"
 #include "sim/run/roles/exec_names.h"
 #include "sim/run/roles/observations.h"
+#include "sim/run/stored/stored_sentence.h"
 
 namespace seedbed::programs {
 
@@ -26,7 +26,7 @@ Breakdown breakdown_of(const ChildFailure& failure) {
           .what = failure.what(),
           .output = failure.output,
           .threads = deadlock == nullptr ? "" : deadlock->threads,
-.process_end = failure.process_end};
+          .process_end = failure.process_end};
 }
 
 Breakdown bad_output(std::string what, std::string due) {

@@ -10,8 +10,8 @@
 
 #include "sim/check/payload.h"
 #include "sim/os/process/child.h"
-#include "sim/world/env.h"
 #include "sim/run/stored/stored_sentence.h"
+#include "sim/world/env.h"
 
 namespace seedbed::programs {
 
@@ -100,7 +100,7 @@ struct WireDialect {
                         .what = probe->what(),
                         .output = probe->output(),
                         .due = probe->due(),
-.process_end = probe->process_end()};
+                        .process_end = probe->process_end()};
     if (probe->cause().empty()) complete_stored_breakdown(breakdown);
     if (!probe->has_process_end()) breakdown.process_end = process_end_in(breakdown.what);
     return breakdown;

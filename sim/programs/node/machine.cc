@@ -166,9 +166,8 @@ Machine::Machine(Env& env, const Setup& setup, std::shared_ptr<SharedRun> run)
   port_.label_switches(run_->turns);
   port_.use_spin_sites(&spin_sites_of(*run_->attempt));
   const auto stalls = stall_settings_of(env.self(), *setup.scenario, run_->options.supervision);
-  port_.enable_stalls(
-      plan_for_tests(draw_stall_plan(env.scheduler().choices(), stalls), setup),
-      time_for_stalls(env.scheduler(), setup, begin_of_stalls(*setup.scenario)));
+  port_.enable_stalls(plan_for_tests(draw_stall_plan(env.scheduler().choices(), stalls), setup),
+                      time_for_stalls(env.scheduler(), setup, begin_of_stalls(*setup.scenario)));
   if (has_thread_hold(setup, env.self())) port_.enable_hold(setup.views->get<ThreadHold>());
   if (FunctionFaults* const faults = setup.views->get<ProgramFaults>()->functions;
       faults != nullptr && !role().client())
@@ -494,7 +493,6 @@ void Machine::limit_output() {
   }
   if (!pacer_.next_timer || *pacer_.next_timer > guest_->now()) printed_without_wait_ = 0;
 }
-
 
 // Returns true if a job has changed its status or Job::output.
 bool Machine::update_jobs() {

@@ -102,8 +102,7 @@ void await_readiness(Machine& machine, const Job* program) {
 void await_listening(Machine& machine, const Job* program) {
   constexpr Duration kPatience = 30s;
   const std::optional<ContainerPlan>& container = machine.plan().container;
-  if (!container || !container->has_ports ||
-      has_health_check(machine) || machine.role().client())
+  if (!container || !container->has_ports || has_health_check(machine) || machine.role().client())
     return;
   Env& env = machine.env();
   const NodeTime end = env.now() + std::min(kPatience, time_left_for_setup(machine) / 2);
@@ -196,8 +195,7 @@ void announce_when_ready(Machine& machine, const Job* program) {
   if (!is_setting_up(machine)) return;
   if (has_health_check(machine)) await_readiness(machine, program);
   await_listening(machine, program);
-  if (has_health_check(machine))
-    end_first_start(machine);
+  if (has_health_check(machine)) end_first_start(machine);
   machine.shared().nodes[machine.env().self()].is_ready = true;
   if (has_health_check(machine))
     machine.shared().nodes[machine.env().self()].first_healthy = machine.env().scheduler().now();

@@ -114,8 +114,7 @@ void await_dependencies(Machine& machine) {
   const RolePlan& role = machine.plan();
   const bool follows_start = std::ranges::count(role.depends_on, Condition::kStarted,
                                                 &RolePlan::Dependency::condition) > 0;
-  if (follows_start && role.container &&
-      number(machine.env().incarnation()) == 1)
+  if (follows_start && role.container && number(machine.env().incarnation()) == 1)
     machine.env().sleep(kTimeToStartContainer);
 }
 

@@ -90,7 +90,7 @@ class ServerHost final : public Process, public SocketOwner {
                              .what = "panicked: it " + guest::describe_status(*server_->status),
                              .output = server_->output_summary(),
                              .due = "an error or an orderly exit, as options.forbid_panics asks",
-.process_end = guest::process_end_of(server_->status)});
+                             .process_end = guest::process_end_of(server_->status)});
       }
       if (await_restart_in_change(machine_, *server_)) continue;
       if (!restarts.await_restart(*server_, machine_.env().now() - begin)) break;

@@ -120,9 +120,7 @@ std::function<bool()> time_for_stalls(Scheduler& scheduler, const Setup& setup, 
 
 // By the default time of the first fault, a short program has done all its work.
 Duration begin_of_stalls(const run::Scenario& data) {
-  return data.faults().has_begin_ms()
-             ? faults_begin(data)
-             : Duration::zero();
+  return data.faults().has_begin_ms() ? faults_begin(data) : Duration::zero();
 }
 
 }  // namespace seedbed::programs

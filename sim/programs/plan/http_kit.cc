@@ -77,8 +77,7 @@ void complete_http_kit(servers::wire::Kit& kit, run::Scenario& data) {
   if (http.eventual() && history.consistency().empty()) history.set_consistency("eventual");
 }
 
-void pass_http_operations(const servers::wire::Kit& kit, int patience_ms,
-                          run::Role& clients) {
+void pass_http_operations(const servers::wire::Kit& kit, int patience_ms, run::Role& clients) {
   const auto pass = [&](const char* field, const std::string& value) {
     if (value.empty()) return;
     clients.add_env(without_placeholders(

@@ -12,7 +12,6 @@ namespace seedbed::programs {
 void complete_http_kit(servers::wire::Kit& kit, run::Scenario& data);
 
 // Gives the clients a variable SEEDBED_HTTP_NUMBER for each field, with its name and its value.
-void pass_http_operations(const servers::wire::Kit& kit, int patience_ms,
-                          run::Role& clients);
+void pass_http_operations(const servers::wire::Kit& kit, int patience_ms, run::Role& clients);
 
 }  // namespace seedbed::programs

@@ -95,8 +95,7 @@ ContainerPlan plan_of_container(const servers::wire::Container& container) {
 
 // A command and a test template have no final turns, and declared losses are no delays.
 Duration patience_of(const run::Scenario& data, const Options& options) {
-  if (options.has_exec() ||
-      !data.test_template().empty() || !options.lost_writes().empty())
+  if (options.has_exec() || !data.test_template().empty() || !options.lost_writes().empty())
     return {};
   return look_again_time(data);
 }

@@ -31,7 +31,8 @@ struct RouteSegment {
 std::vector<RouteSegment> route_of(const Request& kept) {
   const std::vector<std::string> texts = split(path_of(kept), '/');
   const std::vector<std::string> words = split(kept.name(), ' ');
-  std::vector<std::string> named = split(words.size() < 2 ? "" : words[1].substr(0, words[1].find('?')), '/');
+  std::vector<std::string> named =
+      split(words.size() < 2 ? "" : words[1].substr(0, words[1].find('?')), '/');
   if (named.size() != texts.size()) named = texts;
   std::vector<RouteSegment> route;
   route.reserve(texts.size());
@@ -54,7 +55,8 @@ const Request* example_for(const Request& kept, const RequestList& present) {
   for (const Request& example : present) {
     const bool is_at_place = example.place() == kept.place() && example.method() == kept.method();
     if (is_at_place) at_place = &example;
-    if (has_route_of(example, kept) && (with_route == nullptr || is_at_place)) with_route = &example;
+    if (has_route_of(example, kept) && (with_route == nullptr || is_at_place))
+      with_route = &example;
   }
   return with_route != nullptr ? with_route : at_place;
 }
@@ -105,12 +107,14 @@ Request renewed_request(const Request& kept, const Request& example) {
 
 std::vector<std::string> adopt_present_requests(Trial& trial, const RequestList& present) {
   std::set<std::string> changes;
-  for (RequestList* const list : {trial.mutable_before(), trial.mutable_tested(), trial.mutable_read()}) {
+  for (RequestList* const list :
+       {trial.mutable_before(), trial.mutable_tested(), trial.mutable_read()}) {
     RequestList renewed;
     for (const Request& kept : *list) {
       const Request* const example = example_for(kept, present);
       if (example == nullptr && list == &trial.tested()) {
-        throw ConfigError(fmt::format("no example request stands for {} ({}) any more", kept.name(), kept.place()));
+        throw ConfigError(fmt::format("no example request stands for {} ({}) any more", kept.name(),
+                                      kept.place()));
       }
       if (example == nullptr) {
         changes.insert(fmt::format("dropped: {}, which is no example any more", kept.name()));

@@ -1,6 +1,5 @@
 #include "sim/run/stored/old_paths.h"
 
-
 #include "sim/run/roles/exec_scenario.h"
 
 namespace seedbed {

@@ -10,8 +10,8 @@
 #include "sim/core/check.h"
 #include "sim/explore/campaign/file_system.h"
 #include "sim/explore/campaign/shard.h"
-#include "sim/explore/child.h"
 #include "sim/explore/expectation.h"
+#include "sim/os/process/forked.h"
 #include "tests/shell/shell.h"
 
 namespace seedbed {
@@ -135,7 +135,7 @@ TEST(NetworkStore, HasNoWriteAheadLogEvenIfItHadOne) {
 TEST(NetworkStore, RefusesASecondWriterUntilTheFirstIsGone) {
   const Shell shell;
   const auto open_elsewhere = [&] {
-    return in_child([&]() -> std::string {
+    return *result_in_fork([&]() -> std::string {
       try {
         return Store(shell.path("s"), {.network = "NFS"}).path().empty() ? "" : "opened";
       } catch (const ConfigError& error) {

@@ -1,5 +1,5 @@
 // The section of a report that says where work has stopped.
-#include "sim/report/origin/stopped_work.h"
+#include "sim/report/stopped_work.h"
 
 #include <gtest/gtest.h>
 

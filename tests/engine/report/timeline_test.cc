@@ -45,13 +45,5 @@ TEST(Timeline, MarksTheLastOfTheContradiction) {
   EXPECT_EQ(kept, 3u);
 }
 
-TEST(Timeline, EscapesWhatAHistorySays) {
-  const std::string page = to_html(stale_read("</title><script>\"&'\n\xff"));
-  EXPECT_EQ(page.find("<script"), std::string::npos);
-  EXPECT_NE(page.find("&lt;script&gt;"), std::string::npos);
-  EXPECT_EQ(page.find('\xff'), std::string::npos);
-  EXPECT_EQ(page, to_html(stale_read("</title><script>\"&'\n\xff")));
-}
-
 }  // namespace
 }  // namespace seedbed

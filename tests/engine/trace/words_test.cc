@@ -5,8 +5,8 @@
 #include "sim/trace/describe.h"
 #include "sim/trace/diff.h"
 #include "sim/trace/reader.h"
-#include "sim/trace/summary.h"
 #include "tests/engine/trace/sample.h"
+#include "tests/trace_summary/summary.h"
 
 namespace seedbed {
 namespace {

@@ -9,8 +9,8 @@
 #include "sim/driver/cycle.h"
 #include "sim/driver/flaky/search.h"
 #include "sim/driver/test/test_plan.h"
-#include "sim/explore/child.h"
 #include "sim/explore/reproducer/replay/byte_comparison.h"
+#include "sim/os/process/forked.h"
 #include "sim/os/supervisor/guest.h"
 #include "tests/shell/shell.h"
 
@@ -48,9 +48,9 @@ class Driver : public testing::Test {
 };
 
 TEST_F(Driver, ABundleAndTheHostTakeTurnsInOneProcess) {
-  ASSERT_EQ(in_child([&] {
-              return pack_bundle(stored("a.repro"), shell.path("a.bundle"), {}, context).path;
-            }),
+  ASSERT_EQ(*result_in_fork([&] {
+    return pack_bundle(stored("a.repro"), shell.path("a.bundle"), {}, context).path;
+  }),
             shell.path("a.bundle"));
   shell.write("job.sh", "echo second; exit 4\n");
   const auto from_bundle = [&] {
@@ -61,8 +61,8 @@ TEST_F(Driver, ABundleAndTheHostTakeTurnsInOneProcess) {
     const CampaignResult hunt = Cycle(context).hunt({.scenarios = {scenario}, .seeds = 2});
     return fmt::format("{} {}", hunt.findings.at(0).diagnosis.output, repeat("a.repro").trace_hash);
   };
-  const std::string packed = in_child(from_bundle);
-  const std::string present = in_child(on_host);
+  const std::string packed = *result_in_fork(from_bundle);
+  const std::string present = *result_in_fork(on_host);
   EXPECT_TRUE(packed.starts_with("first ")) << packed;
   EXPECT_TRUE(present.starts_with("second ")) << present;
 

@@ -165,7 +165,7 @@ class Snapshots : public ::testing::Test {
   // Runs `command` with and without stalls, and without the privileges of root.
   void expect_unprivileged_replays(const std::string& command) {
     build_if_needed(command);
-    Forked test([&] {
+    const std::optional<std::string> failures = result_in_fork([&] {
       constexpr uid_t kNobody = 65534;
       if (geteuid() == 0) {
         EXPECT_TRUE(syscall(SYS_setgroups, 0, nullptr) == 0 && setgid(kNobody) == 0 &&
@@ -180,7 +180,7 @@ class Snapshots : public ::testing::Test {
       brancher.reset();
       return HasFailure() ? "failed" : "passed";
     });
-    EXPECT_EQ(test.wait(std::nullopt), "passed");
+    EXPECT_EQ(failures, "passed");
   }
 
   // For the programs of tests/programs/guest, whose answers depend on threads, timers and entropy.
@@ -550,13 +550,13 @@ TEST_F(Snapshots, OfAForkAreItsOwnAndEndWhenItIsKilled) {
   use("./stateful");
   branch(200ms);
   {
-    Forked fork([&] {
+    const std::optional<std::string> message = result_in_fork([&] {
       branch(200ms);
       if (snapshots_on_disk() == 2) raise(SIGKILL);
       return "it has no snapshot of its own";
     });
-    // The processes of the snapshot have inherited the pipe, so this waits for them too.
-    EXPECT_EQ(fork.wait(std::nullopt), "");
+    // The processes of the snapshot have inherited the socket, so this has waited for them too.
+    EXPECT_EQ(message, "");
   }
   EXPECT_EQ(snapshots_on_disk(), 1);
   expect_replays(200ms, 1);

@@ -1,12 +1,12 @@
-#include "protocols/choreography/compat/letters.h"
-
 #include <gtest/gtest.h>
+
+#include "protocols/choreography/core/packed_letters.h"
 
 namespace seedbed::choreography {
 namespace {
 
-Letters two_letters() {
-  Letters letters;
+PackedLetters two_letters() {
+  PackedLetters letters;
   const Letter one{.to = "payment", .event = {.key = "c7.1/book/done", .body = "x"}};
   const Letter other{.to = "monitor", .event = one.event};
   EXPECT_TRUE(letters.take(kTaken, encode({one, other})));
@@ -14,7 +14,7 @@ Letters two_letters() {
 }
 
 TEST(LettersTest, ALetterStaysUntilItIsDelivered) {
-  Letters letters = two_letters();
+  PackedLetters letters = two_letters();
   EXPECT_TRUE(letters.has("payment", "c7.1/book/done"));
   EXPECT_TRUE(letters.take(kDelivered, encode_number(1)));
   EXPECT_FALSE(letters.has("payment", "c7.1/book/done"));
@@ -22,17 +22,17 @@ TEST(LettersTest, ALetterStaysUntilItIsDelivered) {
 }
 
 TEST(LettersTest, ADeadLetterStaysAndCanBeRevived) {
-  Letters letters = two_letters();
+  PackedLetters letters = two_letters();
   EXPECT_TRUE(letters.take(kDied, encode_number(2)));
-  EXPECT_EQ(letters.all().at(2).state, LetterState::kDead);
+  EXPECT_EQ(letters.all().find(2)->state, LetterState::kDead);
   EXPECT_TRUE(letters.take(kRevived, {}));
-  EXPECT_EQ(letters.all().at(2).state, LetterState::kByHand);
-  EXPECT_EQ(letters.all().at(1).state, LetterState::kWaits);
+  EXPECT_EQ(letters.all().find(2)->state, LetterState::kByHand);
+  EXPECT_EQ(letters.all().find(1)->state, LetterState::kWaits);
 }
 
 TEST(LettersTest, AreTheSameAfterTheirBytes) {
-  const Letters letters = two_letters();
-  Letters other;
+  const PackedLetters letters = two_letters();
+  PackedLetters other;
   ASSERT_TRUE(other.restore(letters.bytes()));
   EXPECT_EQ(other.all(), letters.all());
   EXPECT_EQ(other.last(), letters.last());

@@ -4,10 +4,10 @@
 #include <cstdint>
 #include <string>
 
-#include "protocols/choreography/compat/letters.h"
 #include "protocols/choreography/core/news.h"
+#include "protocols/choreography/core/packed_letters.h"
 #include "protocols/choreography/core/reactions.h"
-#include "protocols/parts/services/compat/store.h"
+#include "protocols/parts/services/packed_store.h"
 #include "sim/core/hash.h"
 
 namespace seedbed::choreography {
@@ -22,13 +22,15 @@ News news_for(uint64_t step) {
 }
 
 TEST(Packed, TheSameIsKnownFromAStoreAsFromItsEvents) {
-  services::Store store;
-  const Known of_map(store.heard(), "c7.1");  // a view: it sees later changes
+  services::PackedStore store;
+  services::Events heard;
+  const Known of_map(heard, "c7.1");  // a view: it sees later changes
   for (uint64_t step = 0; step < 300; ++step) {
     services::Transaction transaction;
     transaction.heard = {to_event(news_for(step))};
     ASSERT_TRUE(store.take(services::kTransaction, encode(transaction)));
-    const Known of_table(store.packed(), "c7.1");
+    heard.try_emplace(transaction.heard[0].key, transaction.heard[0].body);
+    const Known of_table(store, "c7.1");
     const News asked = news_for(step + 1000);
     ASSERT_EQ(of_table.has(asked.step, asked.what), of_map.has(asked.step, asked.what));
     ASSERT_EQ(of_table.refusal(), of_map.refusal());
@@ -37,15 +39,15 @@ TEST(Packed, TheSameIsKnownFromAStoreAsFromItsEvents) {
   EXPECT_TRUE(of_map.refusal().has_value());
 }
 
-TEST(Packed, TheMapOfLettersShowsWhatTheirCheckpointHolds) {
-  Letters letters;
+TEST(Packed, LettersAreRestoredFromTheirCheckpoint) {
+  PackedLetters letters;
   for (uint64_t step = 0; step < 300; ++step) {
     const auto type = static_cast<uint8_t>(kTaken + mix(step, 4) % 4);
     std::string payload = encode_number(mix(step, 5) % (letters.last() + 2));
     if (type == kTaken) payload = encode({{.to = "payment", .event = to_event(news_for(step))}});
     if (type == kRevived) payload.clear();
     ASSERT_TRUE(letters.take(type, payload));
-    Letters restored;
+    PackedLetters restored;
     ASSERT_TRUE(restored.restore(letters.bytes()));
     ASSERT_EQ(letters.all(), restored.all());
   }

@@ -1,1 +1,1 @@
-seedbed_test(crdt DEPENDS seedbed::crdt LABELS slow)
+seedbed_test(crdt DEPENDS seedbed::crdt text_definition LABELS slow)

@@ -9,8 +9,8 @@
 #include <string>
 
 #include "protocols/crdt/checks/true_history.h"
-#include "protocols/parts/text/definition.h"
 #include "sim/core/random.h"
+#include "tests/systems/text/definition/definition.h"
 
 namespace seedbed::crdt {
 namespace {

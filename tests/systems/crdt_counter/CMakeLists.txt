@@ -1,1 +1,1 @@
-seedbed_test(crdt_counter DEPENDS seedbed::crdt_counter LABELS slow)
+seedbed_test(crdt_counter DEPENDS seedbed::crdt_counter trace_summary LABELS slow)

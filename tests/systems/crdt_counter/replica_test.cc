@@ -9,9 +9,9 @@
 #include "sim/trace/full_hash.h"
 #include "sim/trace/reader.h"
 #include "sim/trace/recorder.h"
-#include "sim/trace/summary.h"
 #include "tests/parameter_name.h"
 #include "tests/systems/crdt_counter/cluster.h"
+#include "tests/trace_summary/summary.h"
 
 namespace seedbed::crdt_counter {
 namespace {

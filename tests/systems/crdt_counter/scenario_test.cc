@@ -7,8 +7,8 @@
 #include "sim/trace/full_hash.h"
 #include "sim/trace/reader.h"
 #include "sim/trace/recorder.h"
-#include "sim/trace/summary.h"
 #include "tests/storm.h"
+#include "tests/trace_summary/summary.h"
 
 namespace seedbed::crdt_counter {
 namespace {

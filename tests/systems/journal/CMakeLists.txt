@@ -1,1 +1,1 @@
-seedbed_test(journal DEPENDS seedbed::journal LABELS slow)
+seedbed_test(journal DEPENDS seedbed::replicated LABELS slow)

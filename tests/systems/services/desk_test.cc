@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "protocols/parts/services/compat/store.h"
+#include "protocols/parts/services/packed_store.h"
 
 namespace seedbed::services {
 namespace {
@@ -47,9 +47,9 @@ class Desk {
   void outside_answers(const Answer& answer) {
     commit(settle(store, actions_, store.posts().begin()->first, answer));
   }
-  int64_t at(const std::string& row) const { return Draft(store.rows()).at(row); }
+  int64_t at(const std::string& row) const { return Draft(store).at(row); }
 
-  Store store;
+  PackedStore store;
 
  private:
   void commit(const std::optional<Transaction>& transaction) {
@@ -154,7 +154,7 @@ TEST(DeskTest, TakesBackWhatNobodyOutsideHasAnswered) {
 TEST(StoreTest, IsTheSameAfterItsBytes) {
   Desk desk(Mutant::kNone, true);
   (void)desk.ask("c1.1");
-  Store other;
+  PackedStore other;
   ASSERT_TRUE(other.restore(desk.store.bytes()));
   EXPECT_EQ(other.bytes(), desk.store.bytes());
   EXPECT_EQ(other.posts(), desk.store.posts());

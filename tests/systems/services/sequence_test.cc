@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "protocols/parts/services/compat/store.h"
+#include "protocols/parts/services/packed_store.h"
 #include "protocols/parts/services/rules.h"
 
 namespace seedbed::services {
@@ -22,14 +22,14 @@ TEST(SequenceTest, IsSettledUpToTheFirstTransactionThatMayYetCommit) {
 }
 
 TEST(StoreTest, KeepsWhatWasToldUntilItWasPublished) {
-  Store store;
+  PackedStore store;
   Transaction transaction;
   transaction.heard = {{.key = "a/placed", .body = "x"}};
   transaction.told = {{3, {.key = "a/done", .body = "y"}}};
   ASSERT_TRUE(store.take(kTransaction, encode(transaction)));
   EXPECT_TRUE(store.heard().contains("a/placed"));
   EXPECT_EQ(store.last_told(), 3u);
-  Store other;
+  PackedStore other;
   ASSERT_TRUE(other.restore(store.bytes()));
   EXPECT_EQ(other.told(), store.told());
   Transaction published;

@@ -1,5 +1,3 @@
-#include "protocols/parts/services/compat/store.h"
-
 #include <gtest/gtest.h>
 
 #include <cstdint>
@@ -7,6 +5,7 @@
 #include <string>
 
 #include "protocols/parts/services/desk.h"
+#include "protocols/parts/services/packed_store.h"
 #include "protocols/parts/services/transaction.h"
 #include "sim/core/hash.h"
 
@@ -37,14 +36,13 @@ TEST(StoreTest, ATransactionIsTheSameAfterItsRecord) {
   EXPECT_FALSE(decode("nonsense", found));
 }
 
-TEST(StoreTest, ItsMapsShowWhatItsCheckpointHolds) {
-  Store store;
-  const Rows& rows = store.rows();  // a view: it sees later changes
+TEST(StoreTest, ItsTablesAreRestoredFromItsCheckpoint) {
+  PackedStore store;
   for (uint64_t step = 0; step < 300; ++step) {
     ASSERT_TRUE(store.take(kTransaction, encode(transaction_for(step))));
-    Store restored;
+    PackedStore restored;
     ASSERT_TRUE(restored.restore(store.bytes()));
-    ASSERT_EQ(rows, restored.rows());
+    ASSERT_EQ(store.rows(), restored.rows());
     ASSERT_EQ(store.inbox(), restored.inbox());
     ASSERT_EQ(store.heard(), restored.heard());
     ASSERT_EQ(store.told(), restored.told());
@@ -52,11 +50,13 @@ TEST(StoreTest, ItsMapsShowWhatItsCheckpointHolds) {
 }
 
 TEST(StoreTest, ADraftReadsTheSameFromMapAndTable) {
-  Store store;
+  PackedStore store;
   for (uint64_t step = 0; step < 100; ++step) {
     ASSERT_TRUE(store.take(kTransaction, encode(transaction_for(step))));
-    Draft of_map(store.rows());
-    Draft of_table(store.packed());
+    Rows rows;
+    for (const auto& [row, value] : store.rows()) rows.emplace(row, value);
+    Draft of_map(rows);
+    Draft of_table(store);
     of_map.move("12", "7", 3);
     of_table.move("12", "7", 3);
     ASSERT_EQ(of_map.changed(), of_table.changed());

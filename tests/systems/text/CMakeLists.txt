@@ -1,1 +1,2 @@
-seedbed_test(text DEPENDS seedbed::text LABELS slow)
+add_subdirectory(definition)
+seedbed_test(text DEPENDS seedbed::text text_definition LABELS slow)

@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
-#include "protocols/parts/text/definition.h"
 #include "protocols/parts/text/text.h"
 #include "tests/random.h"
+#include "tests/systems/text/definition/definition.h"
 
 namespace seedbed::text {
 

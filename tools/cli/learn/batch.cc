@@ -16,11 +16,11 @@
 
 #include "sim/core/join.h"
 #include "sim/history/printable.h"
+#include "sim/os/process/forked.h"
 #include "tools/cli/common/interrupt.h"
 #include "tools/cli/learn/exercise_folder.h"
 #include "tools/cli/learn/questions.h"
 #include "tools/cli/learn/students.h"
-#include "tools/cli/learn/time_limit.h"
 
 namespace seedbed::learn {
 namespace {
@@ -202,8 +202,9 @@ class Batch {
       while (next < entries_.size() && workers_.size() < options_.jobs) start(next++);
       for (const size_t index : wait_for_input()) {
         // An interrupt also reaches the workers, whose results then mean nothing.
-        if (!workers_.at(index).receive() || interrupted()) continue;
-        finish(index);
+        const std::string result = workers_.at(index).socket().receive().value_or("");
+        if (interrupted()) continue;
+        finish(index, result);
         if (on_grade) on_grade();
       }
       if (std::chrono::steady_clock::now() - last_shown_ < kProgressPeriod) continue;
@@ -219,7 +220,8 @@ class Batch {
   fs::path folder_of(size_t index) const { return scratch_.path() / fmt::format("{:06}", index); }
 
   void start(size_t index) {
-    workers_.try_emplace(index, [&] {
+    const auto grade_entry = [&] {
+      become_child();
       // C++ over Env prints to the streams of its worker.
       const int nowhere = open("/dev/null", O_RDWR | O_CLOEXEC);
       for (const int stream : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO}) dup2(nowhere, stream);
@@ -230,15 +232,17 @@ class Batch {
       } catch (const std::exception& error) {
         return grade_with(Grade::ERROR, error.what()).SerializeAsString();
       }
-    });
+    };
+    workers_.try_emplace(index, sending_result_of(grade_entry));
   }
 
-  // The entries whose workers have written something, or have ended.
+  // The entries whose workers have sent their grade, or have ended.
   std::vector<size_t> wait_for_input() const {
     constexpr int kTimeoutMs = 500;
     std::vector<pollfd> inputs;
     inputs.reserve(workers_.size());
-    for (const auto& worker : workers_) inputs.push_back({worker.second.descriptor(), POLLIN, 0});
+    for (const auto& worker : workers_)
+      inputs.push_back({worker.second.socket().descriptor, POLLIN, 0});
     std::vector<size_t> ready;
     if (poll(inputs.data(), inputs.size(), kTimeoutMs) <= 0) return ready;
     auto input = inputs.begin();
@@ -248,9 +252,9 @@ class Batch {
     return ready;
   }
 
-  void finish(size_t index) {
+  void finish(size_t index, const std::string& result) {
     Grade& grade = entries_[index].grade;
-    if (!grade.ParseFromString(workers_.at(index).result()) || grade.status() == Grade::INTERRUPTED)
+    if (!grade.ParseFromString(result) || grade.status() == Grade::INTERRUPTED)
       grade = grade_with(Grade::ERROR, "the process that graded it was killed");
     workers_.erase(index);
     std::error_code ignored;
@@ -273,7 +277,7 @@ class Batch {
   const BatchOptions& options_;
   std::vector<Entry>& entries_;
   ScratchFolder scratch_;
-  std::map<size_t, Worker> workers_;  // by the index of their entry; they end before scratch_ does
+  std::map<size_t, Forked> workers_;  // by the index of their entry; they end before scratch_ does
   size_t finished_ = 0;
   std::chrono::steady_clock::time_point last_shown_ = std::chrono::steady_clock::now();
 };

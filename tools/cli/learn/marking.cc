@@ -11,13 +11,13 @@
 #include "sim/learn/part_runs.h"
 #include "sim/os/process/child.h"
 #include "sim/os/process/command.h"
+#include "sim/os/process/forked.h"
 #include "sim/os/process/native/private_project.h"
 #include "sim/os/process/native/tool_caches.h"
 #include "tools/cli/common/selection.h"
 #include "tools/cli/learn/design.h"
 #include "tools/cli/learn/exercise_folder.h"
 #include "tools/cli/learn/questions.h"
-#include "tools/cli/learn/time_limit.h"
 
 namespace seedbed::learn {
 namespace {
@@ -28,13 +28,15 @@ constexpr size_t kBuildOutputKept = 16 << 10;
 // Calls `work` in a child process, because the submission's C++ may crash it.
 Mark mark_in_child(const std::function<Mark()>& work,
                    std::optional<std::chrono::milliseconds> limit, const Mark& if_late) {
-  const std::optional<std::string> bytes = run_limited(limit, [&] {
+  const auto serialized_mark = [&] {
+    become_child();
     try {
       return work().SerializeAsString();
     } catch (const std::runtime_error& error) {
       return grading_error(error.what()).SerializeAsString();
     }
-  });
+  };
+  const std::optional<std::string> bytes = result_in_fork(serialized_mark, limit);
   if (!bytes) return if_late;
   Mark mark;
   if (bytes->empty() || !mark.ParseFromString(*bytes))

@@ -12,6 +12,7 @@
 #include "sim/core/join.h"
 #include "sim/driver/cycle.h"
 #include "sim/driver/replay/present_scenario.h"
+#include "sim/driver/replay/renewal.h"
 #include "sim/explore/reproducer/regress.h"
 #include "sim/report/text.h"
 #include "sim/run/roles/program_roles.h"
@@ -27,7 +28,6 @@
 #include "tools/cli/common/reproducers.h"
 #include "tools/cli/common/selection.h"
 #include "tools/cli/common/verb.h"
-#include "sim/driver/replay/renewal.h"
 
 namespace seedbed {
 namespace {
@@ -61,10 +61,10 @@ std::string what_was_run(const RegressRow& row) {
   const RegressionResult& result = row.result;
   if (!result.changed) return "";
   const std::string_view cause =
-      result.scenario_changed ? "the scenario has changed: ran the present one"
+      result.scenario_changed  ? "the scenario has changed: ran the present one"
       : row.has_other_defaults ? "Seedbed has other defaults now: ran the present scenario"
-      : row.programs_changed  ? "the program has changed: ran it"
-                              : "the run is not the recorded one: ran the program";
+      : row.programs_changed   ? "the program has changed: ran it"
+                               : "the run is not the recorded one: ran the program";
   return fmt::format("{} with the recorded faults{}", cause,
                      result.nearby_runs == 0
                          ? ""

@@ -64,8 +64,6 @@ foreach(header IN LISTS public_headers)
   endif()
   install(FILES ${files} DESTINATION ${include_root}/${folder} COMPONENT headers)
 endforeach()
-install(DIRECTORY ${moved_headers}/ DESTINATION ${include_root} COMPONENT headers
-  PATTERN "*.cc" EXCLUDE)
 
 # A later release serves whoever asks for an earlier one: docs/reference/compatibility.md.
 set(package ${CMAKE_INSTALL_LIBDIR}/cmake/seedbed)

@@ -68,9 +68,20 @@ default_base() {
   fi
 }
 
-# files_to_lint BASE: new C++ files that changed since BASE, and all new files of other kinds.
+files_changed_since() {
+  git -c core.quotePath=false diff --name-only --diff-filter=d "$1" --
+  untracked_files
+}
+
+# files_to_lint BASE: the new files that changed since BASE. A change of the linters' settings or
+# versions can give findings anywhere, so it selects all new files but those of C++.
 files_to_lint() {
+  local others=$1
   files_added_since $release_before_clang_tidy | grep -E '\.(cc|h)$' |
     grep -xFf <(code_changed_since "$1")
-  files_added_since $release_before_other_linters | grep -vE '\.(cc|h)$'
+  if ! git diff --quiet "$1" -- tools/dev/linters ':!*/baseline.txt' ':!*/files.sh'; then
+    others=$release_before_other_linters
+  fi
+  files_added_since $release_before_other_linters | grep -vE '\.(cc|h)$' |
+    grep -xFf <(files_changed_since "$others")
 }

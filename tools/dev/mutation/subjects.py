@@ -7,7 +7,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[3]
 PROTOCOLS = ROOT / "protocols"
 # Checks, specs, planted bugs and forgeries, the wording of reports, and code for earlier releases.
-NOT_LOGIC = re.compile(r"(^|/)(checks/|compat/|invariants|weaknesses|spec[._]|mutants|words|spans\."
+NOT_LOGIC = re.compile(r"(^|/)(checks/|invariants|weaknesses|spec[._]|mutants|words|spans\."
                        r"|descri(be|ption)|field_text|tampering|forger|altered_token)")
 # Raft's own server does not run this code. It counts as a part of the systems that embed Raft.
 GROUP_MEMBER = "raft/server/group_member"

@@ -97,6 +97,8 @@ def known_bugs() -> Check:
 
 def checks_of_code(is_full: bool) -> list[Check]:
     """The long ones come first, so that the short ones fill the processors at the end."""
+    release_pins = Check("the pins of the release resolve", ["tools/dev/release", "--resolve"],
+                         may_be_skipped=True)
     return [
         Check("the linters", ["tools/dev/lint"]),
         # The test Tree.IsFormatted skips itself without this version.
@@ -104,8 +106,7 @@ def checks_of_code(is_full: bool) -> list[Check]:
         *([known_bugs()] if is_full else []),
         *instruction_counts(),
         Check("the mutation tool", ["tools/dev/blind_spots", "--test"]),
-        Check("the pins of the release resolve", ["tools/dev/release", "--resolve"],
-              may_be_skipped=True),
+        *([release_pins] if is_full else []),
         *determinism_of_release(is_full),
     ]
 

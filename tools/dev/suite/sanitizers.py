@@ -12,16 +12,17 @@ from suite import builds
 from suite.checks import comparisons, run_checks, runner_of
 from suite.ctest import run_tests, tests_in
 from suite.results import Results
-from suite.systems import changed_systems, protocols_of, scenario_names, scenarios_of
+from suite.systems import scenario_names
 from suite.tree import ROOT
 
 BOTH_SANITIZERS = "clang-asan"
 # Snapshots of programs are off under AddressSanitizer.
 UNDEFINED_BEHAVIOR_ALONE = "clang-ubsan"
 SNAPSHOT_TESTS = "servers:Snapshots."
-# The code that reads what other programs wrote, and a short list of commands.
-SANITIZED_TESTS = ("compose", "fuzz", "guest", "history", "images", "smoke", "traffic")
-CHANGED_SYSTEMS_IN_CI = 3  # each takes over a core-minute, and a shared part changes most systems
+# The kernel, and the readers of other tools' histories. They need only a small part of the build.
+TESTS_OF_CI = ("core", "fuzz", "history", "trace", "world")
+# The rest of the code that reads what other programs wrote, and a short list of commands.
+FURTHER_TESTS = ("compose", "guest", "images", "smoke", "traffic")
 
 
 def reports_folder(preset: str) -> Path:
@@ -65,40 +66,29 @@ def expect_planted_difference(results: Results) -> None:
                    bool(gcc and clang and gcc != clang))
 
 
-def broadest(scenarios: list[str]) -> list[str]:
-    """A system's `everything` scenarios draw the faults and options of its other ones."""
-    return [name for name in scenarios if "/everything" in name] or scenarios
-
-
-def scenarios_of_ci(results: Results) -> list[str]:
-    changed = changed_systems()
-    if others := changed[CHANGED_SYSTEMS_IN_CI:]:
-        results.say("note", f"these changed too, but only --full sanitizes: {', '.join(others)}")
-    systems = ["raft", "maelstrom", *changed[:CHANGED_SYSTEMS_IN_CI]]
-    return sorted({name for system in systems for name in broadest(scenarios_of(system))})
+def compare_hashes(preset: str, results: Results) -> None:
+    run_checks(f"the comparison of hashes in {preset}",
+               comparisons(f"in {preset}", [runner_of(preset), "--seeds", "3"], scenario_names()),
+               results)
+    expect_planted_difference(results)
 
 
 def run_under_both_sanitizers(is_full: bool, results: Results) -> bool:
     preset = BOTH_SANITIZERS
     if not builds.has_clang(preset, results):
         return False
-    scenarios = scenario_names() if is_full else scenarios_of_ci(results)
-    linked = sorted({"servers"}.union(*map(protocols_of, scenarios)))
-    results.say("runs", f"under sanitizers: {', '.join(linked)}")
-    targets = ["planted_mistake", "determinism_runner", "timed_test",
-               *(f"tests/{folder}/all" for folder in SANITIZED_TESTS)]
+    folders = TESTS_OF_CI + FURTHER_TESTS if is_full else TESTS_OF_CI
+    targets = ["planted_mistake", "timed_test", *(f"tests/{folder}/all" for folder in folders),
+               *(["determinism_runner"] if is_full else [])]
     # The tables of source lines take an eighth of the build, and only add to reports' call stacks.
-    settings = {"SEEDBED_PROTOCOLS": ";".join(linked),
-                "CMAKE_CXX_FLAGS_DEBUG": "-O0 -g1" if is_full else "-O0"}
+    settings = {"CMAKE_CXX_FLAGS_DEBUG": "-O0 -g1" if is_full else "-O0"}
     if (builds.configure(preset, settings, results)
             and builds.build_without_warnings(preset, targets, results)):
         expect_planted_report(preset, "read", results)
         expect_planted_report(preset, "overflow", results)
-        run_tests(preset, tests_in(preset, SANITIZED_TESTS, "quick"), results)
-        command = [runner_of(preset), "--seeds", "3" if is_full else "1"]
-        run_checks(f"the comparison of hashes in {preset}",
-                   comparisons(f"in {preset}", command, scenarios), results)
-        expect_planted_difference(results)
+        run_tests(preset, tests_in(preset, folders, "quick"), results)
+        if is_full:
+            compare_hashes(preset, results)
         expect_no_reports(preset, results)
     return True
 

@@ -18,6 +18,7 @@ std::string& last_message() {
 
 void MessageSocket::send(std::string_view message) const { last_message() = message; }
 void discard_output() {}
+Forked::~Forked() = default;
 WorkerProcess::~WorkerProcess() = default;
 
 // The work ends by its own budget.

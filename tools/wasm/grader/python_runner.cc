@@ -19,8 +19,8 @@ std::string take_text(char* text) {
 }
 
 struct Step {
-  std::string cause;    // the name of a Cause; empty if the program waits for its next line
-  std::string failure;  // a verb phrase: "exited with status 1"
+  std::string cause;        // the name of a Cause; empty if the program waits for its next line
+  std::string failure;      // a verb phrase: "exited with status 1"
   std::string process_end;  // "status 1"
   std::string output;
   std::string errors;
@@ -71,7 +71,8 @@ class PythonRunner final : public ProgramRunner {
     const Step step = parse_step(take_text(seedbed_step_node(incarnation_, to_line(message).c_str(),
                                                              static_cast<int>(limit.count()))));
     errors_ += step.errors;
-    if (!step.cause.empty()) throw ChildFailure(step.failure, cause_named(step.cause), "", step.process_end);
+    if (!step.cause.empty())
+      throw ChildFailure(step.failure, cause_named(step.cause), "", step.process_end);
     std::vector<Output> outputs;
     for (const std::string& line : split_words(step.output, "\n")) {
       Output output = parse_output(line);

@@ -20,7 +20,7 @@ std::string built_files_of(const Scenario& scenario);
 bool has_lost_binary(const Reproducer& reproducer);
 
 enum class Rebuilt : uint8_t {
-  kNothing,         // the reproducer needs no build
+  kNothing,  // the reproducer needs no build
   kSameBinary,
   kOtherBinary,
 };

@@ -268,7 +268,8 @@ void start_paths_here(Reproducer& reproducer, const explore::ProgramFolder* fold
   std::vector<fs::path> starts = possible_starts(folder, file);
   std::error_code ignored;
   fs::path last_resort = fs::is_directory(starts.front(), ignored) ? starts.front() : starts.back();
-  const std::string absolute = folder == nullptr ? "" : take_absolute_directory(reproducer.scenario);
+  const std::string absolute =
+      folder == nullptr ? "" : take_absolute_directory(reproducer.scenario);
   if (fs::is_directory(absolute, ignored)) last_resort = starts.emplace_back(absolute);
   fs::path start = start_with_landmark(starts, landmarks_of(reproducer));
   if (start.empty()) start = last_resort;

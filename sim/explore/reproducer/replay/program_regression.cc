@@ -148,7 +148,8 @@ void note_failure(const Runner& runner, const NearbySchedule& schedule,
 // One check covers all breakdowns, and a program that breaks down makes other checks fail as well.
 bool shows_recorded_bug(const RunResult& run, const Reproducer& reproducer) {
   if (run.verdict == Verdict::kPass || run.verdict == Verdict::kInconclusive) return false;
-  return (!is_breakdown(run.reason_check) || run.reason_check == reproducer.check) && shows(run, reproducer);
+  return (!is_breakdown(run.reason_check) || run.reason_check == reproducer.check) &&
+         shows(run, reproducer);
 }
 
 RegressionResult check_program_regression(Runner& runner, const Reproducer& reproducer,

@@ -141,7 +141,7 @@ std::string PrivateProject::run(const std::function<std::string()>& step) {
 }
 
 std::optional<std::string> PrivateProject::run_in_fork(const std::function<std::string()>& step) {
-  Forked fork([&] {
+  const auto enter_and_run = [&] {
     const fs::path directory = fs::current_path();
     char outcome = copy_ ? kStepHasThrown : kOverlayWasRefused;
     try {
@@ -157,8 +157,8 @@ std::optional<std::string> PrivateProject::run_in_fork(const std::function<std::
     } catch (const std::system_error& error) {
       return outcome + std::string(error.what());
     }
-  });
-  const std::string result = fork.wait(std::nullopt).value_or("");
+  };
+  const std::string result = result_in_fork(enter_and_run).value_or("");
   if (result.starts_with(kStepHasRun)) return result.substr(1);
   if (result.starts_with(kOverlayWasRefused)) {
     refusal_ = result.substr(1);

@@ -143,7 +143,7 @@ bool WriteGuard::is_available() {
           guard.install() && ioctl(guard.descriptor(), kSendAnswer, &answer) < 0 && errno == ENOENT;
       return std::string(works ? "yes" : "no");
     };
-    return Forked(probe).wait(std::nullopt) == "yes";
+    return result_in_fork(probe) == "yes";
   }();
   return kIsAvailable;
 }

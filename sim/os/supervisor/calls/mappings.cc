@@ -51,9 +51,8 @@ Outcome sys_mmap(const Call& call) {
   }
   const SystemCall real =
       call.with(call[0], call[1], call[2], call[3], mapped.host_descriptor, call[5]).raw;
-  const int64_t address = needs_placement(real)
-                              ? execute_with_placement(call.thread.tracee, real)
-                              : call.thread.tracee.execute(real);
+  const int64_t address = needs_placement(real) ? execute_with_placement(call.thread.tracee, real)
+                                                : call.thread.tracee.execute(real);
   call.process.was_refused_reservation |=
       judge_memory_call(call.process.host_id, call.raw, address);
   if (address == -EPERM && executes) require_executable_on_host(*file->location());

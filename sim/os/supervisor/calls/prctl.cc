@@ -79,8 +79,7 @@ Outcome sys_prctl(const Call& call) {
   switch (call.integer(0)) {
     case PR_SET_NAME:
       call.thread.name = call.read_string(call[1]).substr(0, kMaxThreadNameBytes);
-      call.thread.runs_first =
-          is_compiler(call.thread);
+      call.thread.runs_first = is_compiler(call.thread);
       return 0;
     case PR_GET_NAME: {
       std::array<char, kMaxThreadNameBytes + 1> name{};

@@ -36,7 +36,8 @@ constexpr uint32_t kKnownMessageFlags = MSG_OOB | MSG_PEEK | MSG_DONTROUTE | MSG
 class Transfer {
  public:
   Transfer(const Call& call, int flags) : call_(call), socket_(socket_of(call)), flags_(flags) {
-    if ((flags & MSG_OOB) != 0 && socket_->kind.protocol != IPPROTO_TCP) call.refuse("MSG_OOB", EOPNOTSUPP);
+    if ((flags & MSG_OOB) != 0 && socket_->kind.protocol != IPPROTO_TCP)
+      call.refuse("MSG_OOB", EOPNOTSUPP);
     if (const uint32_t unknown = flags & ~kKnownMessageFlags)
       call.refuse(fmt::format("flags {:#x}", unknown), EOPNOTSUPP);
   }

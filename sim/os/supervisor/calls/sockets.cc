@@ -34,8 +34,7 @@ std::shared_ptr<net::Socket> new_unix_socket(const Call& call) {
   if (type == SOCK_RAW) type = SOCK_DGRAM;
   if (type != SOCK_STREAM && type != SOCK_DGRAM && type != SOCK_SEQPACKET)
     throw CallError{ESOCKTNOSUPPORT};
-  return owned_by_caller(
-      call, net::open_unix_socket(call.kernel.options.network, type));
+  return owned_by_caller(call, net::open_unix_socket(call.kernel.options.network, type));
 }
 
 Outcome open_internet_socket(const Call& call) {

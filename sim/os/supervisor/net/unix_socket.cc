@@ -218,8 +218,7 @@ class UnixSocket final : public Socket, public std::enable_shared_from_this<Unix
 }  // namespace
 
 std::shared_ptr<Socket> open_unix_socket(std::shared_ptr<NetworkStack> stack, int type) {
-  return std::make_shared<UnixSocket>(std::move(stack), type,
-                                      type != SOCK_STREAM);
+  return std::make_shared<UnixSocket>(std::move(stack), type, type != SOCK_STREAM);
 }
 
 void join_unix_sockets(Socket& first, Socket& second) {

@@ -98,8 +98,7 @@ Location mount_table(const Call& call, std::string_view line) {
     add(number, "/dev/data", path, disk_files().status(call).type == kTypeOfXfs ? "xfs" : "ext4",
         2);
   };
-  const bool lists_mounts =
-      files.root_files() != nullptr;
+  const bool lists_mounts = files.root_files() != nullptr;
   add(1, "/dev/root", "/", "ext4", 1);
   if (files.disk_folders().contains(kDataDirectory) &&
       !(lists_mounts && files.root_files()->mounts().contains(kDataDirectory)))

@@ -85,8 +85,7 @@ Location entry_at(const Call& call, const std::string& path) {
   if (auto found =
           process ? process_entry(call, process->number, process->rest) : machine_entry(call, path))
     return std::move(*found);
-  if (!process && is_unknown_to_linux(path))
-    return {};
+  if (!process && is_unknown_to_linux(path)) return {};
   const std::string general = general_path(path, process);
   if (std::none_of(std::begin(kOptionalPaths), std::end(kOptionalPaths),
                    [&](std::string_view optional) { return general.starts_with(optional); }))

@@ -60,8 +60,7 @@ bool runs_go_test(const Thread& thread) {
 }
 
 bool is_go_handover(const CodeTable& table, size_t site) {
-  return 
-         std::ranges::binary_search(table.test_handovers, site);
+  return std::ranges::binary_search(table.test_handovers, site);
 }
 
 }  // namespace
@@ -93,7 +92,8 @@ void Instruments::select_sites(Breakpoints::Module& module, Breakpoints& breakpo
   const std::string path = kernel_.known_path(module.mapping.path);
   module.name = std::filesystem::path(path).filename();
   if (watcher_ != nullptr) module.reached = watcher_->reached_sites(path, module.mapping.path);
-  const bool for_stalls = breakpoints.has_stall_sites && !JavaStalls::leaves_out(module.mapping.path);
+  const bool for_stalls =
+      breakpoints.has_stall_sites && !JavaStalls::leaves_out(module.mapping.path);
   if (kernel_.port->function_port() != nullptr)
     module.functions = own_functions_in(module.mapping.path, path);
   if (for_stalls || !module.reached.empty() || module.functions != nullptr)
@@ -107,8 +107,7 @@ void Instruments::select_sites(Breakpoints::Module& module, Breakpoints& breakpo
   if (const auto unseen = unseen_in_scripts(module.mapping.path)) report_once(*unseen);
   // The initialization of Go's packages would use up the credit, and has nothing to race with.
   const bool is_go_test = breakpoints.is_go_test.value_or(false);
-  if (breakpoints.may_be_initializing && 
-      !module.table->concurrency_starts.empty()) {
+  if (breakpoints.may_be_initializing && !module.table->concurrency_starts.empty()) {
     module.awaited = is_go_test ? &module.table->test_starts : &module.table->concurrency_starts;
     breakpoints.awaits_go_test = is_go_test;
     return;
@@ -154,8 +153,7 @@ void Instruments::update_breakpoints(const Thread& thread) {
   // Even a run with stalls at calls alone needs breakpoints to see a Go test begin.
   const bool stalls = breakpoints.is_shared && stalls_.applies(~0U) &&
                       (!stalls_.plan().is_aimed || aimed_.wants_sites(thread)) &&
-                      (runs_go_test(thread) ||
-                       (stalls_.plan().kinds & kStallsInCode) != 0);
+                      (runs_go_test(thread) || (stalls_.plan().kinds & kStallsInCode) != 0);
   if (stalls && !std::exchange(breakpoints.has_stall_sites, true)) {
     breakpoints.remove(thread.tracee, 0, UINT64_MAX, Breakpoints::Reason::kReplaced);
     breakpoints.needs_scan = true;
@@ -308,10 +306,9 @@ void Instruments::choose_stall_at(Thread& thread, const Breakpoints::Hit& hit) {
     place += fmt::format(" from {} ms", hit.site->since / std::chrono::milliseconds(1));
   // A goroutine moves between threads, so the visits of all threads count together.
   const CodeTable& table = *hit.module->table;
-  const Stalls::Point point{
-      .thread = table.is_go ? std::string_view("any") : thread.lineage,
-      .place = place,
-      .has_any_scale = is_go_handover(table, hit.code - table.sites.data())};
+  const Stalls::Point point{.thread = table.is_go ? std::string_view("any") : thread.lineage,
+                            .place = place,
+                            .has_any_scale = is_go_handover(table, hit.code - table.sites.data())};
   const Duration length = stalls_.choose(point).length;
   length > Duration::zero() ? stalls_.begin(thread, length, "", hit.address)
                             : stalls_.join(thread, hit.address);

@@ -88,8 +88,7 @@ void JavaStalls::before_stretch(Thread& thread, std::string_view call) {
   if (is_in_ambush(thread)) end_ambush(thread);
   watches_pins_ = false;
   Breakpoints& process = *thread.process.breakpoints;
-  if (!call.starts_with("clone") || !process.generates_code || stalls_.plan().kinds == 0)
-    return;
+  if (!call.starts_with("clone") || !process.generates_code || stalls_.plan().kinds == 0) return;
   if (process.jvm == nullptr) process.jvm = HotSpotLayout::of(thread.tracee);
   if (process.jvm == nullptr) return;
   const HotSpot jvm(*process.jvm, thread.tracee);
@@ -101,8 +100,7 @@ void JavaStalls::before_stretch(Thread& thread, std::string_view call) {
 
 bool JavaStalls::leaves_out(const std::string& path) {
   std::error_code error;
-  return 
-         std::filesystem::exists(std::filesystem::path(path).replace_filename("server/libjvm.so"),
+  return std::filesystem::exists(std::filesystem::path(path).replace_filename("server/libjvm.so"),
                                  error);
 }
 

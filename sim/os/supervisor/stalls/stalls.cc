@@ -75,8 +75,7 @@ std::string innermost_frames_of(const Kernel& kernel, const Thread& thread) {
     if (places.size() == kFramesOfStall || place.binary.empty()) break;
   }
   std::string text = places.empty() ? innermost : join_with(places, ", called from ");
-  if (!unread.empty())
-    text += fmt::format(" (Seedbed cannot read the frames of {})", unread);
+  if (!unread.empty()) text += fmt::format(" (Seedbed cannot read the frames of {})", unread);
   return text;
 }
 

@@ -73,8 +73,7 @@ UsersLines users_lines_of(const Kernel& kernel, const Thread& thread, size_t max
     native = call_stack_of(thread.tracee, kAllFrames);
     add_native_lines(lines, kernel, native, max_frames);
   }
-  if (!unreadable_python(thread.tracee, native).empty())
-    return {};
+  if (!unreadable_python(thread.tracee, native).empty()) return {};
   const std::vector<ScriptFrame> script =
       process.jvm == nullptr ? python_frames_of(thread.tracee, native, kAllFrames)
                              : java_frames_of(HotSpot(*process.jvm, thread.tracee),

@@ -121,8 +121,7 @@ std::vector<sock_filter> make_filter(bool for_instruments) {
   const auto on_call = [&](std::string_view name, std::initializer_list<Bpf> body) {
     filter = in_sequence({filter, only_if(kEquals, arch::call_number(name), body)});
   };
-  const AlignedMappings aligned =
-      mappings_that_host_aligns();
+  const AlignedMappings aligned = mappings_that_host_aligns();
   Bpf anonymous = allow_memory;
   if (aligned != AlignedMappings::kNone) {
     const uint32_t odd_bits = aligned == AlignedMappings::kAll ? 0 : kHugePageBytes - 1;

@@ -80,8 +80,7 @@ bool seize(pid_t process) { return ptrace(PTRACE_SEIZE, process, nullptr, kTrace
 Tracee launch(const Launch& launch) {
   const std::vector<char*> arguments = null_terminated(launch.arguments);
   const std::vector<char*> environment = null_terminated(launch.environment);
-  const std::vector<sock_filter> filter =
-      make_filter(launch.has_instruments);
+  const std::vector<sock_filter> filter = make_filter(launch.has_instruments);
   std::array<int, 2> gate{};
   if (pipe2(gate.data(), O_CLOEXEC) != 0) fail_launch("pipe2", errno);
   const pid_t child = fork();

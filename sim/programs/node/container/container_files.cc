@@ -97,7 +97,8 @@ class FileLayout {
       if (const std::optional<std::string> source = find_on_host(copy.source))
         copies.push_back({*source, copy.target, copy.mode, copy.has_build_results});
     }
-    const std::vector<std::string> ignored = guest::plain_ignore_patterns(files_.ignored_in_context);
+    const std::vector<std::string> ignored =
+        guest::plain_ignore_patterns(files_.ignored_in_context);
     root_->add_copies(std::move(copies), {on_host(files_.build_context), ignored});
   }
 

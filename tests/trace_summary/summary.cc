@@ -1,4 +1,4 @@
-#include "sim/trace/summary.h"
+#include "tests/trace_summary/summary.h"
 
 #include <fmt/format.h>
 

@@ -1,4 +1,4 @@
-#include "sim/report/origin/stopped_work.h"
+#include "sim/report/stopped_work.h"
 
 #include <fmt/format.h>
 

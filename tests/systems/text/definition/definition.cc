@@ -1,4 +1,4 @@
-#include "protocols/parts/text/definition.h"
+#include "tests/systems/text/definition/definition.h"
 
 #include <algorithm>
 
