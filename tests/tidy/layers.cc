@@ -20,11 +20,12 @@ std::vector<Layer> layers_of_sim() {
         "unistd.h"}},
       // The one door to processes of the operating system.
       {"sim/os/process/",
-       {"sim/core/"},
+       {"sim/core/", "sim/os/secrets/", "sim/os/variables_type.h"},
        {"fmt/", "sys/", "dirent.h", "dlfcn.h", "fcntl.h", "poll.h", "spawn.h", "unistd.h"}},
+      {"sim/os/variables_type.h", {}, {}},
       // Keeps private values out of what Seedbed writes.
       {"sim/os/secrets/",
-       {"sim/core/", "sim/os/process/variables.h"},
+       {"sim/core/", "sim/os/variables_type.h"},
        {"fmt/", "sys/", "fcntl.h", "unistd.h"}},
       // Reads programs with Zydis and elfutils.
       {"sim/os/supervisor/code/",
@@ -153,9 +154,9 @@ std::vector<Layer> layers_over_runs() {
       // The logic of the verbs that load, replay and test. It prints nothing.
       {"sim/driver/",
        {"sim/core/", "sim/os/process/", "sim/os/secrets/", "sim/os/supervisor/", "sim/os/image/",
-        "sim/history/formats/", "sim/run/", "sim/programs/plan/", "sim/programs/supervision.pb.h",
-        "sim/programs/compose/", "sim/programs/requests/", "sim/programs/runners/", "sim/explore/",
-        "sim/report/", "sim/trace/frame.h"},
+        "sim/history/formats/", "sim/run/", "sim/programs/plan/", "sim/programs/compose/",
+        "sim/programs/requests/", "sim/programs/runners/", "sim/explore/", "sim/report/",
+        "sim/trace/frame.h"},
        {"boost/uuid/", "fmt/", "google/protobuf/", "nlohmann/", "sys/", "fcntl.h", "unistd.h"}},
   };
 }

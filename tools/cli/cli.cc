@@ -23,6 +23,7 @@
 #include "sim/history/printable.h"
 #include "sim/os/process/host/host_view.h"
 #include "sim/os/process/temporary_root.h"
+#include "sim/os/process/variables.h"
 #include "sim/os/secrets/secrets.h"
 #include "sim/report/text.h"
 #include "sim/run/suggest.h"

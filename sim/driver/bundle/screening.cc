@@ -12,6 +12,7 @@
 #include "sim/explore/reproducer/replay/manifest.h"
 #include "sim/explore/reproducer/replay/variables.h"
 #include "sim/os/process/host/project.h"
+#include "sim/os/process/variables.h"
 #include "sim/os/secrets/gate.h"
 #include "sim/os/secrets/secret_rules.h"
 #include "sim/os/secrets/secrets.h"

@@ -12,6 +12,7 @@
 #include "sim/driver/load/named_programs.h"
 #include "sim/driver/load/readers.h"
 #include "sim/os/image/fetch.h"
+#include "sim/os/process/variables.h"
 #include "sim/os/secrets/gate.h"
 #include "sim/programs/compose/project.h"
 #include "sim/programs/compose/scenario_text.h"

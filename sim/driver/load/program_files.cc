@@ -27,7 +27,6 @@
 #include "sim/os/supervisor/file_tree.h"
 #include "sim/os/supervisor/guest.h"
 #include "sim/os/supervisor/run_state.h"
-#include "sim/programs/supervision.pb.h"
 #include "sim/run/plan/subject.h"
 #include "sim/run/roles/composer_role.h"
 #include "sim/run/roles/option_value.h"
@@ -38,6 +37,16 @@ namespace seedbed {
 namespace {
 
 using Paths = std::set<std::filesystem::path>;
+
+// A lean program does not generate the schema of these options.
+std::string name_of_level(const Scenario& scenario) {
+  const auto* const supervision = scenario.options->GetDescriptor()->FindFieldByName("supervision");
+  if (supervision == nullptr) return "";
+  const auto& levels = *supervision->message_type()->FindFieldByName("level")->enum_type();
+  const auto* const level =
+      levels.FindValueByNumber(option_value(scenario, {"supervision", "level"}));
+  return level == nullptr ? "" : std::string(level->name());
+}
 
 // Runs the scenario once in a child process, and returns the files that its programs opened.
 Paths files_opened_in_trial(Scenario scenario) {
@@ -158,11 +167,8 @@ void note_real_files(const Scenario& scenario, const DriverContext& context) {
     return !named.command.line.empty() && !is_shared_object({named.command.line, ""});
   };
   if (std::ranges::none_of(commands_of(scenario.data), is_process)) return;
-  using maelstrom::wire::Supervision;
-  const int level = option_value(scenario, {"supervision", "level"});
   if (scenario.data.real_time() || !guest::support().obstacle.empty() ||
-      has_recorded_obstacle(scenario) ||
-      (level != Supervision::AUTO && level != Supervision::SUPERVISED))
+      has_recorded_obstacle(scenario) || name_of_level(scenario) == "UNMODIFIED")
     context.note(
         "the programs run without the supervisor, so the files that they write are not private");
 }

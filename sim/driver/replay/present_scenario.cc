@@ -7,6 +7,7 @@
 
 #include "sim/core/check.h"
 #include "sim/explore/reproducer/replay/manifest.h"
+#include "sim/os/process/variables.h"
 #include "sim/os/secrets/secrets.h"
 
 namespace seedbed {

@@ -13,6 +13,7 @@
 #include "sim/os/image/layer.h"
 #include "sim/os/image/manifest.h"
 #include "sim/os/image/store.h"
+#include "sim/os/process/variables.h"
 #include "sim/os/supervisor/file_tree.h"
 #include "sim/os/supervisor/root/loader.h"
 #include "sim/os/supervisor/trace/tracee.h"

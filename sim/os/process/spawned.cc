@@ -24,6 +24,7 @@
 #include "sim/os/process/native/start.h"
 #include "sim/os/process/runtimes.h"
 #include "sim/os/process/variables.h"
+#include "sim/os/secrets/secrets.h"
 
 namespace seedbed {
 namespace {

@@ -1,13 +1,12 @@
 // The variables of a program's environment.
 #pragma once
 
-#include <map>
 #include <string>
 #include <vector>
 
-namespace seedbed {
+#include "sim/os/variables_type.h"
 
-using Variables = std::map<std::string, std::string>;
+namespace seedbed {
 
 Variables variables_of_process();
 

@@ -13,7 +13,7 @@
 #include <string>
 #include <string_view>
 
-#include "sim/os/process/variables.h"
+#include "sim/os/variables_type.h"
 
 namespace seedbed {
 

@@ -9,6 +9,7 @@
 
 #include "sim/core/check.h"
 #include "sim/os/process/command.h"
+#include "sim/os/process/variables.h"
 #include "sim/programs/compose/example_databases.h"
 #include "sim/programs/compose/known_images.h"
 #include "sim/programs/compose/scenario_text.h"

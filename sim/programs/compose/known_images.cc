@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <charconv>
 
+#include "sim/os/process/variables.h"
 #include "sim/os/secrets/secrets.h"
 #include "sim/programs/compose/mariadb_image.h"
 #include "sim/programs/compose/mounts.h"

@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "sim/core/join.h"
+#include "sim/os/process/variables.h"
 #include "sim/os/secrets/gate.h"
 #include "sim/os/secrets/secrets.h"
 #include "tests/programs/request_files/example_project.h"

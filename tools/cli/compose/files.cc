@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "sim/driver/load/compose_files.h"
+#include "sim/os/process/variables.h"
 #include "sim/programs/compose/project.h"
 #include "tools/cli/common/json.h"
 #include "tools/cli/common/safe_output.h"

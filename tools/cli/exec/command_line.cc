@@ -7,6 +7,7 @@
 
 #include "sim/driver/files/shell_words.h"
 #include "sim/driver/flaky/go_test_binary.h"
+#include "sim/os/process/variables.h"
 #include "sim/os/secrets/secret_rules.h"
 #include "sim/os/secrets/secrets.h"
 

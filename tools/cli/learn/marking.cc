@@ -14,6 +14,7 @@
 #include "sim/os/process/forked.h"
 #include "sim/os/process/native/private_project.h"
 #include "sim/os/process/native/tool_caches.h"
+#include "sim/os/process/variables.h"
 #include "tools/cli/common/selection.h"
 #include "tools/cli/learn/design.h"
 #include "tools/cli/learn/exercise_folder.h"

@@ -15,6 +15,7 @@
 #include "sim/core/check.h"
 #include "sim/driver/files/output_file.h"
 #include "sim/os/process/command.h"
+#include "sim/os/process/variables.h"
 #include "sim/os/secrets/secrets.h"
 #include "sim/os/supervisor/guest.h"
 #include "tools/cli/common/crash.h"

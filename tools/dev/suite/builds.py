@@ -72,6 +72,17 @@ def expect_no_warnings(preset: str, targets: list[str], results: Results) -> Non
     results.expect(f"build/{preset} has no warnings", not warnings, "\n".join(warnings))
 
 
+def expect_declared_dependencies(preset: str, targets: list[str], results: Results) -> None:
+    """A unit that includes a generated header of another target builds only if that came first.
+
+    A whole build hides this, but the first run of a new clone builds only a few targets.
+    """
+    missing = subprocess.run(["ninja", "-t", "missingdeps", *targets], cwd=folder_of(preset),
+                             capture_output=True, text=True, check=False)
+    results.expect(f"build/{preset} declares its dependencies on generated headers",
+                   missing.returncode == 0, missing.stdout + missing.stderr)
+
+
 def build_without_warnings(preset: str, targets: list[str], results: Results) -> bool:
     """Returns whether the targets were built. A warning is a failure, but they can still run."""
     is_built = build(preset, targets, results)

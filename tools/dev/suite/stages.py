@@ -33,6 +33,7 @@ def test_release(mode: str, folders: set[str], results: Results, *, builds_all: 
     builds.build_release(targets, results)
     if mode != "quick":
         builds.expect_no_warnings("release", targets, results)
+        builds.expect_declared_dependencies("release", targets, results)
     tests = list(filter(wanted, tests_in("release", folders, mode)))
     numbered = [test for test in tests if re.search(r"/\d+$", test)]
     results.expect("every case of a parameterised test has a name", not numbered,

@@ -17,6 +17,7 @@
 #include "sim/os/process/host_limits.h"
 #include "sim/os/process/native/tool_caches.h"
 #include "sim/os/process/temporary_root.h"
+#include "sim/os/process/variables.h"
 #include "sim/os/secrets/secrets.h"
 #include "sim/programs/runners/plugins.h"
 

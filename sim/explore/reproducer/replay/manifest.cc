@@ -14,6 +14,7 @@
 #include "sim/os/process/host/host_view.h"
 #include "sim/os/process/host/project.h"
 #include "sim/os/process/test_template.h"
+#include "sim/os/process/variables.h"
 #include "sim/os/secrets/secret_rules.h"
 #include "sim/os/secrets/secrets.h"
 #include "sim/os/supervisor/run_inputs.h"

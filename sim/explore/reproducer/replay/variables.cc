@@ -10,6 +10,7 @@
 #include "sim/os/process/host/closed_environment.h"
 #include "sim/os/process/host/host_view.h"
 #include "sim/os/process/host/project.h"
+#include "sim/os/process/variables.h"
 #include "sim/os/secrets/secret_rules.h"
 #include "sim/os/secrets/secrets.h"
 #include "sim/run/roles/scenario_inputs.h"

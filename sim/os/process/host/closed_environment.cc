@@ -7,6 +7,7 @@
 #include "sim/core/strings.h"
 #include "sim/os/process/host/host_view.h"
 #include "sim/os/process/host/project.h"
+#include "sim/os/process/variables.h"
 
 namespace seedbed {
 namespace {

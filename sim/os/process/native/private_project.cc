@@ -23,6 +23,7 @@
 #include "sim/os/process/native/tool_caches.h"
 #include "sim/os/process/process_tree.h"
 #include "sim/os/process/temporary_root.h"
+#include "sim/os/process/variables.h"
 
 namespace seedbed {
 namespace {
