@@ -256,8 +256,6 @@ class Processor(Case):
             self.assertEqual(
                 self.server.seedbed(PASS, "exec", "--", *command).stdout,
                 "Seedbed virtual processor 800f12 rdrand=0 wide=0 cache=8388608 hwcap2=0 a20f\n")
-        released = ["exec", "--set", "options.supervision.rules=FIRST", "--", "./ask"]
-        self.assertNotIn("Seedbed", self.server.seedbed(PASS, *released).stdout)
 
 
 class Inside(Case):

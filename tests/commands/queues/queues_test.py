@@ -38,14 +38,6 @@ class Rules(Case):
         self.assertEqual(self.seedbed(f"{QUEUE} --set limits.progress_ms=10000", FOUND)["check"],
                          "Progress")
 
-    def test_a_reproducer_of_an_earlier_release_keeps_its_deadline(self):
-        self.seedbed(f"{QUEUE} --record r")
-        reproducer = self.folder / "r"
-        text, removed = re.subn(r"follow_queues: true", "", reproducer.read_text())
-        self.assertEqual(removed, 1)
-        reproducer.write_text(text)
-        self.assertEqual(self.seedbed("replay r", FOUND)["check"], "Progress")
-
     def test_a_client_that_is_overtaken_again_and_again_starves(self):
         run = self.seedbed("run two_phase_commit/hot_keys --seed 1 "
                            "--mutant two_phase_commit.local-timestamps", FOUND)

@@ -19,7 +19,6 @@ from compose_test import FOUND, INCONCLUSIVE, NO_FAULTS, PASS, SEEDBED, Case
 
 HERE = pathlib.Path(__file__).resolve().parent
 PYTHON = "/usr/bin/python3 -S"
-THIRD_RULES = ("--set", "options.supervision.rules=THIRD")
 
 
 def one_fault(fault, role):
@@ -98,20 +97,17 @@ class Life(Case):
         self.run_project(PASS)
         self.assert_in_order("ids 1 0 orphan 7", "reloaded")
 
-    def test_a_stop_signal_without_a_handler_works_only_behind_an_init_or_by_earlier_rules(self):
-        for init, rules, end in [("false", "THIRD", "has not stopped"),
-                                 ("true", "THIRD", "killed by signal 15"),
-                                 ("false", "SECOND", "killed by signal 15")]:
+    def test_a_stop_signal_without_a_handler_works_only_behind_an_init(self):
+        for init, end in ("false", "has not stopped"), ("true", "killed by signal 15"):
             self.write("compose.yaml", f"services: {{a: {{command: sleep 999, init: {init}}}}}\n",
                        one_fault("graceful_stop", "a"))
-            self.run_project(PASS, "--set", f"options.supervision.rules={rules}")
+            self.run_project(PASS)
             self.assertIn(end, self.log)
 
     def test_a_finished_job_stays_finished(self):
         self.write("compose.yaml", "services: {job: {command: mkdir /data/once}}\n",
                    one_fault("kill", "job"))
         self.run_project(PASS)
-        self.run_project(FOUND, "--set", "options.supervision.rules=SECOND")
 
     def test_each_different_crash_behind_a_restart_policy_is_shown_with_a_seed(self):
         self.write("main.py", """
@@ -230,8 +226,6 @@ class Files(Case):
         self.run_project(PASS)
         self.assert_in_order("/plain {False}", "/no {False}", "/yes {True}", "/last {False}",
                              "/long {False}", "/dev/shm {False}", "/plain/volume {True}")
-        self.run_project(PASS, *THIRD_RULES)
-        self.assertEqual(self.log.count("{True}"), 7)
 
     def test_a_program_of_the_project_runs_although_a_tmpfs_lies_over_its_folder(self):
         shutil.copy("/bin/echo", self.folder)
@@ -243,12 +237,11 @@ class Files(Case):
     def test_shared_memory_has_64_mib_unless_the_service_says_otherwise(self):
         self.write("main.sh", "for mib in 64 65 81; do fallocate -l ${mib}M /dev/shm/a && "
                    "echo $mib fit; rm /dev/shm/a; done\n")
-        for keys, words, largest in [("", (), "64"), ("shm_size: 0", (), "64"),
-                                     ("shm_size: 80m", (), "65"), ("ipc: host", (), "81"),
-                                     ("", THIRD_RULES, "81")]:
+        for keys, largest in [("", "64"), ("shm_size: 0", "64"), ("shm_size: 80m", "65"),
+                              ("ipc: host", "81")]:
             self.write("compose.yaml", f"services: {{a: {{command: sh main.sh, {keys}}}}}\n",
                        NO_FAULTS)
-            self.run_project(PASS, *words)
+            self.run_project(PASS)
             self.assertEqual(re.findall(r"(\d+) fit", self.log)[-1], largest, keys)
 
     def test_two_stars_match_within_a_name_as_in_docker(self):
@@ -258,12 +251,12 @@ class Files(Case):
         self.write("app/Dockerfile", "FROM debian\nWORKDIR /srv/shop\nCOPY . .\n")
         self.write("compose.yaml", "services: {a: {build: app, command: "
                    "[find, ., -type, f, -printf, '<%P>']}}\n", NO_FAULTS)
-        for patterns, words, ignored in [
-                ("**.log", (), ["a.log", "d/a.log"]), ("**.log", THIRD_RULES, ["a.log"]),
-                ("**.log\n! **/d/**", (), ["a.log"]), ("a**b", (), ["ab", "aq/r/b"]),
-                ("**.?\naq**", (), ["aq/r/b", "aqb", "d/.t"]), ("[!y]x", (), ["!x"])]:
+        for patterns, ignored in [
+                ("**.log", ["a.log", "d/a.log"]), ("**.log\n! **/d/**", ["a.log"]),
+                ("a**b", ["ab", "aq/r/b"]), ("**.?\naq**", ["aq/r/b", "aqb", "d/.t"]),
+                ("[!y]x", ["!x"])]:
             self.write("app/.dockerignore", patterns)
-            self.run_project(PASS, *words)
+            self.run_project(PASS)
             self.assertEqual([name for name in names if f"<{name}>" not in self.log], ignored)
 
     def test_a_stage_sees_only_the_global_arguments_that_it_declares(self):

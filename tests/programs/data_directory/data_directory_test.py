@@ -199,7 +199,6 @@ class Syncs(Store):
 
 
 class DirectIo(Store):
-    EARLIER_RULES = "options { supervision { rules: THIRD } }"
     verdicts = Syncs.verdicts
 
     def exec(self, *words):
@@ -210,12 +209,10 @@ class DirectIo(Store):
             with self.subTest(method):
                 self.assertEqual(self.verdicts(method, LOSE_ALL), {("pass", "")})
 
-    def test_an_early_answer_and_an_early_sync_fail_except_by_earlier_rules(self):
+    def test_an_early_answer_and_an_early_sync_fail(self):
         for method in "direct_early_answer", "direct_early_sync":
             with self.subTest(method):
                 self.assertIn(("violation", "Linearizable"), self.verdicts(method, LOSE_ALL))
-                self.assertEqual(self.verdicts(method, LOSE_ALL + self.EARLIER_RULES),
-                                 {("pass", "")})
 
     def test_a_kill_loses_no_pending_write(self):
         self.store("direct_early_answer", "faults { end_ms: 3000 dose { fault: 'kill' slots: 4 "
@@ -233,8 +230,6 @@ class DirectIo(Store):
             self.assertEqual([ran.returncode for ran in runs], [0] * 4, runs)
             self.assertEqual(runs[0].stdout, runs[3].stdout)
             self.assertEqual(len({ran.stdout for ran in runs}), 3)
-        ran = self.exec("--set", "options.supervision.rules=THIRD", "./direct_io", "all", "/data/a")
-        self.assertEqual(ran.stdout, "abcdefghijklmnop\n")
 
     def test_a_snapshot_keeps_pending_requests(self):
         self.compile("direct_io")
@@ -250,8 +245,6 @@ class DirectIo(Store):
         self.assertEqual(self.exec("--seeds", "12", "--record", "a.repro", *command).returncode, 1)
         ran = self.seedbed("replay", "a.repro")
         self.assertIn("reused too early", ran.stdout + ran.stderr)
-        ran = self.exec("--seeds", "12", "--set", "options.supervision.rules=THIRD", *command)
-        self.assertEqual(ran.returncode, 0, ran.stdout + ran.stderr)
 
 
 class Crashes(Case):

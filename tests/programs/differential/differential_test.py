@@ -229,9 +229,6 @@ class Nodes(Case):
             show(call, 444, 0, 0, 1)"""
         self.assertEqual(self.results_of(script), ["[1, 1, 0]", "EINVAL", "ENOMEM", "ENOSYS"])
         self.assertNotRegex(self.report, "mincore|landlock")
-        self.assertEqual(self.results_of(script, options="supervision { rules: FIRST }"),
-                         ["ENOSYS"] * 4)
-        self.assertRegex(self.report, "(?s)landlock.*mincore|mincore.*landlock")
 
     def test_the_limit_of_processes_counts_zombies(self):
         self.assertEqual(self.results_of("""

@@ -74,7 +74,6 @@ class OneRun(Case):
         self.call("cc", "-pthread", "-o", "io", HERE / "asynchronous_io.c")
         for path in ("file", "/data/file"):
             self.exec("--seeds", "3", "./io", path)
-        self.exec("--set", "options.supervision.rules=SECOND", "./io", "file", code=77)
         self.assertIn(subprocess.run(["./io", "file"], cwd=self.folder).returncode, (0, 77))
 
     def test_a_few_hundred_short_datagrams_fill_a_unix_socket(self):
@@ -85,8 +84,6 @@ try:
 except BlockingIOError: pass
 print(sent)""")
         self.assertIn(int(self.exec("/usr/bin/python3", "a.py").stdout), range(278, 400))
-        self.assertEqual(self.exec("--set", "options.supervision.rules=SECOND", "/usr/bin/python3",
-                                   "a.py").stdout, "9998\n")
 
     def test_a_signal_adds_128(self):
         self.exec("sh", "-c", "kill -TERM $$", code=143)

@@ -57,10 +57,8 @@ class Scenarios(WithProgram):
         done = self.call(SEEDBED, "run", "a.textproto", *words, code=4)
         self.assertIn('"up" names no role: there are left, right', done.stderr)
 
-    def test_stalls_begin_with_the_faults_except_under_the_first_rules(self):
-        for rules, is_early in [("SECOND", False), ("FIRST", True)]:
-            first = min(event["time_ns"] for event in self.stalls(*option("rules", rules)))
-            self.assertEqual(first < 1e9, is_early)
+    def test_stalls_begin_with_the_faults(self):
+        self.assertGreaterEqual(min(event["time_ns"] for event in self.stalls()), 1e9)
 
     def test_the_default_beginning_of_the_faults_does_not_postpone_stalls(self):
         text = (self.folder / "a.textproto").read_text()
@@ -97,7 +95,6 @@ func main() { later() }""")
     def test_code_stalls_from_main_or_the_first_go_statement(self):
         self.assertEqual(self.stalled_functions("./a"), {"later"})
         self.assertEqual(self.stalled_functions("./a", "go") - {"later"}, {"beside"})
-        self.assertIn("alone", self.stalled_functions(*option("rules", "FIRST"), "./a"))
 
 
 if __name__ == "__main__":

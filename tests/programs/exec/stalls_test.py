@@ -77,13 +77,11 @@ class Races(WithProgram):
             }""")
         self.call("cc", "-g", "-pthread", "a.c")
 
-    def test_a_stall_deep_in_a_library_leads_with_the_users_line_except_under_earlier_rules(self):
+    def test_a_stall_deep_in_a_library_leads_with_the_users_line(self):
         self.write_library_race()
         words = [*option("stall_at", "memory"), "./a.out"]
         self.assertRegex(self.stalls_of_failure(*words)[0],
                          r"ms in work at a.c:3 .*, and is inside add at count.h:3 ")
-        self.assertIn("ms in add at count.h:3 ",
-                      self.stalls_of_failure(*option("rules", "THIRD"), *words)[0])
 
     def test_a_report_without_room_for_all_stalls_prefers_those_in_the_users_code(self):
         self.write_library_race()

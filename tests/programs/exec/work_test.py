@@ -93,11 +93,8 @@ for pair in tcp, socket.socketpair:
         change(own, peer)
         waiter.join()
 """)
-        # Under the first rules, every wait is tried again at each step.
-        outputs = [self.exec(*NO_STALLS, *option("rules", rules), sys.executable, "-S", "a.py")
-                   for rules in ("FIRST", "SECOND")]
-        self.assertEqual(len(outputs[0].stdout.splitlines()), 20)
-        self.assertEqual(outputs[1].stdout, outputs[0].stdout)
+        ran = self.exec(*NO_STALLS, sys.executable, "-S", "a.py")
+        self.assertEqual(len(ran.stdout.splitlines()), 20)
 
     def test_a_large_write_and_a_read_of_all_its_bytes_are_no_deadlock(self):
         self.write("a.py", """

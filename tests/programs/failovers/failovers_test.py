@@ -139,11 +139,10 @@ class Hunts(Cluster):
         report = " ".join(self.seedbed(INCOMPLETE, *HUNT, "--seeds", "1").split())
         self.assertIn("so no failover was tested. Let a dose last until the failover", report)
 
-    def test_earlier_rules_and_a_limit_of_zero_have_no_failovers(self):
+    def test_a_limit_of_zero_allows_no_failovers(self):
         self.scenario("fenced", 30)
-        for setting in ("options.supervision.rules=THIRD", "faults.failover_ms=0"):
-            self.run_seed(PASS, "--set", setting, "--record", "passed.repro")
-            self.assertNotIn("until_failover_ms", (self.folder / "passed.repro").read_text())
+        self.run_seed(PASS, "--set", "faults.failover_ms=0", "--record", "passed.repro")
+        self.assertNotIn("until_failover_ms", (self.folder / "passed.repro").read_text())
 
 
 class Copies(Case):

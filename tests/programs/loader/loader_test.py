@@ -1,4 +1,4 @@
-"""The loader's defaults through the command line, and those that earlier reproducers keep.
+"""The loader's defaults through the command line.
 
     SEEDBED=build/release/bin/seedbed python3 tests/programs/loader/loader_test.py [SUITE]
 """
@@ -11,7 +11,6 @@ sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1] / "compose"))
 
 from compose_test import FOUND, PASS, Case
 
-HUNT = ("--workers=1", "--twice=0")
 SLEEPERS = """
     services:
       a: {image: example, command: sleep 100000, restart: always}
@@ -82,16 +81,9 @@ class Settings(Case):
 
 
 class Disks(Case):
-    def test_a_compose_file_without_http_gets_ext4_and_an_earlier_reproducer_does_not(self):
-        self.write("compose.yaml", UNSYNCED_FOLDER + "    supervision: {rules: THIRD}\n")
-        self.seedbed(FOUND, "test", "compose.yaml", "--seed=2", "--reproducers=kept", *HUNT)
+    def test_a_compose_file_without_http_gets_ext4(self):
         self.write("compose.yaml", UNSYNCED_FOLDER)
         self.seedbed(PASS, "run", "compose.yaml", "--seed=2")
-        report = self.seedbed(FOUND, "regress", "kept")
-        self.assertIn("is back", report)
-        self.assertNotIn("has changed", report)
-        report = self.seedbed(FOUND, "test", "compose.yaml", "--reproducers=kept", *HUNT)
-        self.assertIn("a kept reproducer still fails", report)
 
     def test_a_first_start_is_protected_beside_a_service_without_a_health_check(self):
         self.write("compose.yaml", UNSYNCED_FIRST_START)

@@ -111,13 +111,9 @@ class Counts(Declared):
                 self.assertRegex(traffic, f'"{member}": {number}[,}}]')
                 self.assertNotRegex(traffic, r"-> client")
 
-    def test_earlier_rules_report_only_the_change_of_a_count(self):
-        self.declare("stock.py", "plain", STOCK | {"read": "GET /stock -> $.left"})
-        self.assertNotIn("The reply had", self.details("--set", "options.supervision.rules=THIRD"))
-
-    def details(self, *words):
+    def details(self):
         return " ".join(self.seedbed(FOUND, "run", "compose.yaml", "--seed", "1", "--once",
-                                     "--details", *words).split())
+                                     "--details").split())
 
     def test_a_refused_write_has_failed(self):
         self.declare("stock.py", "limit", STOCK)
@@ -126,7 +122,6 @@ class Counts(Declared):
     def test_a_refused_write_must_have_no_effect_unless_its_status_is_declared_unknown(self):
         self.declare("stock.py", "refused", STOCK)
         self.assertIn("Linearizable", self.run_project(FOUND))
-        self.run_project(PASS, "--set", "options.supervision.rules=THIRD")
         self.declare("stock.py", "refused", STOCK | {"unknown_status": 422})
         self.assert_passes()
         self.declare("stock.py", "refused", STOCK | {"unknown_status": 500})

@@ -62,24 +62,21 @@ class DefaultFaults(Echoes):
             for fault in "power_loss", "lost_reply", "partition":
                 self.assertGreater(fired[fault], 0, fault)
 
-    def test_the_power_fails_under_a_stopped_server_except_under_released_rules(self):
+    def test_the_power_fails_under_a_stopped_server(self):
         for fault in "kill", "pause":
             self.describe(faults={"begin_ms": 500, "end_ms": 3000,
                                   "long_outage": {"fault": fault, "duration_ms": 2499},
                                   "dose": [{"fault": "power_loss", "odds_percent": 100}]})
             self.assertEqual(self.hunt(PASS, "--seeds", "2")["faults"]["power_loss"], 2)
-        released = self.hunt(PASS, "--seeds", "2", "--set", "options.supervision.rules=SECOND")
-        self.assertEqual(released["faults"].get("power_loss", 0), 0)
 
     def test_some_partitions_last_minutes_while_both_sides_are_asked(self):
         self.describe(nodes=2, faults={"defaults": True})
         [evidence] = self.hunt(PASS, "--seeds", "20")["evidence"]
         self.assertGreater(evidence["longest_partition_ms"], 60000)
 
-    def test_a_connection_ends_within_a_reply_except_under_released_rules(self):
+    def test_a_connection_ends_within_a_reply(self):
         self.describe(words="1 whole", faults={"defaults": True})
         self.assertRegex(self.hunt(FOUND, "--seeds", "5")["failures"][0]["message"], "1448|2896")
-        self.hunt(PASS, "--seeds", "5", "--set", "options.supervision.rules=SECOND")
 
 
 class Situations(Echoes):

@@ -345,11 +345,6 @@ class FirstStart(Case):
             self.run_once(PASS, self.DURABLE, "disk.lose_unsynced_percent=0")
             self.assert_in_order("power_loss ends", "n1 starts with ['id', 'request']")
 
-    def test_earlier_rules_refuse_a_server_without_a_ready_command(self):
-        self.scenario('role { name: "db" command: "sleep 9" } options { '
-                      "data { durable_first_start: true } supervision { rules: THIRD } }")
-        self.refused("give the role db a `ready` command")
-
 
 if __name__ == "__main__":
     unittest.main()

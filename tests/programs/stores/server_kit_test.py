@@ -170,8 +170,6 @@ class PlantedBugs(Case):
     def test_writes_reach_a_leader_that_has_no_client_of_its_own(self):
         self.write("set", "all_lead", role="count: 2", rest=CALM + 'role { name: "kit" count: 1 }')
         self.assertEqual(self.run_once()["check"], "Linearizable")
-        earlier = self.run_once("--set", "options.supervision.rules=THIRD")
-        self.assertEqual(earlier["verdict"], "pass")
 
 
 class CorrectServers(Case):
