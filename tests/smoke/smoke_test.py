@@ -1,25 +1,15 @@
-"""One short run of each system, of each way to run a program, and of the main commands.
+"""One short run of each system, of each way to run a program, and of the main commands."""
 
-    SEEDBED=build/release/bin/seedbed python3 tests/smoke/smoke_test.py [SUITE]
-"""
-
-import os
 import re
-import shutil
-import subprocess
 import sys
-import tempfile
 import unittest
-from pathlib import Path
 
-ROOT = Path(__file__).resolve().parents[2]
+from harness import FOUND, PASS, PYTHON, REFUSED, ROOT, SeedbedTest
+
 sys.path.append(str(ROOT / "tests/programs/images"))
 
-from builder import archive, host_programs, saved  # noqa: E402
+from builder import archive, host_programs, saved
 
-SEEDBED = os.path.abspath(os.environ["SEEDBED"])
-PASS, FOUND, REFUSED = 0, 1, 4
-PYTHON = "/usr/bin/python3 -S"
 SHORT = ("--seed", "1", "--set", "faults.end_ms=2000", "--set", "workload.operations=20")
 COMPOSE = """
 services:
@@ -58,27 +48,13 @@ STALE_READ = """
 """
 
 
-class Case(unittest.TestCase):
-    def setUp(self):
-        self.folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
+class Case(SeedbedTest):
+    needs_supervisor = False
 
-    def seedbed(self, code, text, *words):
+    def expect(self, code, text, *words):
         """Expects the exit code, and the text in what the command prints."""
-        variables = {**os.environ, "XDG_CACHE_HOME": str(self.folder / "cache")}
-        ran = subprocess.run([SEEDBED, *words], cwd=self.folder, env=variables, text=True,
-                             capture_output=True, stdin=subprocess.DEVNULL, check=False)
-        if "need the supervisor" in ran.stderr:
-            self.skipTest("the supervisor cannot run here")
-        self.assertEqual(ran.returncode, code, ran.stdout + ran.stderr)
-        self.assertIn(text, ran.stdout + ran.stderr)
-
-    def write_program(self, name, text):
-        (self.folder / name).write_text(text)
-        (self.folder / name).chmod(0o755)
-
-    def copy(self, *files):
-        for file in files:
-            shutil.copy(ROOT / file, self.folder)
+        ended = self.start(*words, code=code, XDG_CACHE_HOME=str(self.folder / "cache"))
+        self.assertIn(text, ended.output)
 
 
 class Systems(Case):
@@ -88,50 +64,51 @@ class Systems(Case):
         for system in sorted(set(systems) - {"servers"}):
             with self.subTest(system):
                 file = next(file for file in files if f'protocol: "{system}"' in file.read_text())
-                self.seedbed(PASS, "seed 1", "run", file, "--seed", "1")
+                self.expect(PASS, "seed 1", "run", file, "--seed", "1")
 
 
 class Programs(Case):
+    needs_supervisor = True
+
     def test_a_node_with_a_library(self):
         self.copy("nodes/python/echo.py", "nodes/python/seedbed.py")
-        self.seedbed(PASS, "PASS", "run", "maelstrom/echo", *SHORT, "--command",
-                     f"{PYTHON} echo.py")
+        self.expect(PASS, "PASS", "run", "maelstrom/echo", *SHORT, "--command",
+                    f"{PYTHON} echo.py")
 
     def test_a_node_with_the_flags_of_maelstrom(self):
-        self.write_program("node", ECHO_WITHOUT_A_LIBRARY)
-        self.seedbed(PASS, "Everything looks good", "maelstrom", "test", "-w", "echo", "--bin",
-                     "./node", "--node-count", "1", "--time-limit", "2")
+        self.write("node", ECHO_WITHOUT_A_LIBRARY, mode=0o755)
+        self.expect(PASS, "Everything looks good", "maelstrom", "test", "-w", "echo", "--bin",
+                    "./node", "--node-count", "1", "--time-limit", "2")
 
     def test_a_real_server(self):
-        self.seedbed(PASS, "PASS", "run", "servers/example", *SHORT)
+        self.expect(PASS, "PASS", "run", "servers/example", *SHORT)
 
     def test_an_embedded_store(self):
         self.copy("tests/programs/stores/log_store.py", "nodes/python/store/seedbed_store.py")
-        self.seedbed(PASS, "PASS", "run", "servers/store", *SHORT, "--command",
-                     f"{PYTHON} log_store.py", "--set", "workload.max_value_bytes=2000")
+        self.expect(PASS, "PASS", "run", "servers/store", *SHORT, "--command",
+                    f"{PYTHON} log_store.py", "--set", "workload.max_value_bytes=2000")
 
     def test_a_test_template(self):
-        (self.folder / "template").mkdir()
-        self.write_program("template/parallel_driver_work", "#!/bin/sh\ntrue\n")
-        self.write_program("template/finally_check", "#!/bin/sh\necho unbalanced; exit 1\n")
+        self.write("template/parallel_driver_work", "#!/bin/sh\ntrue\n", mode=0o755)
+        self.write("template/finally_check", "#!/bin/sh\necho unbalanced; exit 1\n", mode=0o755)
         (self.folder / "s.textproto").write_text("""
             protocol: "servers" test_template: "template"
             role { name: "app" command: "sleep 1000" }""")
-        self.seedbed(FOUND, "unbalanced", "hunt", "s.textproto", "--seeds", "8", "--fail-fast",
-                     "--store", "none", *SHORT[2:])
+        self.expect(FOUND, "unbalanced", "hunt", "s.textproto", "--seeds", "8", "--fail-fast",
+                    "--store", "none", *SHORT[2:])
 
     def test_a_command_that_passes(self):
-        self.seedbed(PASS, "hello", "exec", "--seed", "1", "--", "echo", "hello")
+        self.expect(PASS, "hello", "exec", "--seed", "1", "--", "echo", "hello")
 
     def test_a_command_with_a_race(self):
         (self.folder / "race.py").write_text(RACE)
-        self.seedbed(FOUND, "an update was lost", "exec", "--seeds", "5", "--", *PYTHON.split(),
-                     "race.py")
+        self.expect(FOUND, "an update was lost", "exec", "--seeds", "5", "--", *PYTHON.split(),
+                    "race.py")
 
     def test_a_compose_file_whose_service_fails(self):
         service = "command: sh -c 'echo broken; exit 3'"
         (self.folder / "compose.yaml").write_text(COMPOSE.format(service=service))
-        self.seedbed(FOUND, "broken", "run", "compose.yaml", "--seed", "1")
+        self.expect(FOUND, "broken", "run", "compose.yaml", "--seed", "1")
 
     def test_a_container_image(self):
         image = saved([host_programs("sh", "sleep")], Cmd=["sh", "-c", "echo inside; sleep 1000"])
@@ -141,31 +118,31 @@ class Programs(Case):
             role { name: "app" }
             options { show_stderr: true check_health: true service { role: "app" image: "image" } }
             faults { end_ms: 500 }""")
-        self.seedbed(PASS, "inside", "run", "image.textproto", "--seed", "1")
+        self.expect(PASS, "inside", "run", "image.textproto", "--seed", "1")
 
 
 class Commands(Case):
     def test_a_planted_bug_is_reported_recorded_and_replayed(self):
-        self.seedbed(FOUND, "CommitTermRule", "run", "raft/crashes", "--seed", "14", "--mutant",
-                     "raft.b01-commit-old-term", "--trace", "run.seedtrace", "--html", "run.html")
-        self.seedbed(FOUND, "CommitTermRule", "replay", "run.seedtrace")
+        self.expect(FOUND, "CommitTermRule", "run", "raft/crashes", "--seed", "14", "--mutant",
+                    "raft.b01-commit-old-term", "--trace", "run.seedtrace", "--html", "run.html")
+        self.expect(FOUND, "CommitTermRule", "replay", "run.seedtrace")
 
     def test_a_hunt_of_correct_code_passes(self):
-        self.seedbed(PASS, "raft/calm", "hunt", "raft/calm", "--seeds", "2", "--store", "store")
+        self.expect(PASS, "raft/calm", "hunt", "raft/calm", "--seeds", "2", "--store", "store")
 
     def test_the_cycle_of_a_test_passes_on_correct_code(self):
-        self.seedbed(PASS, "PASS  raft/calm  2 runs", "test", "raft/calm", "--seeds=2")
+        self.expect(PASS, "PASS  raft/calm  2 runs", "test", "raft/calm", "--seeds=2")
 
     def test_a_built_in_system_refuses_the_settings_of_programs(self):
         (self.folder / "s.textproto").write_text("protocol: 'raft' role { name: 'a' }")
-        self.seedbed(REFUSED, "'role' is for programs", "run", "s.textproto")
-        self.seedbed(REFUSED, "run no command", "run", "raft/calm", "--command", "true")
-        self.seedbed(REFUSED, 'protocol: "servers"', "run", "raft/calm", "--set",
-                     "limits.early_final_ms=0")
+        self.expect(REFUSED, "'role' is for programs", "run", "s.textproto")
+        self.expect(REFUSED, "run no command", "run", "raft/calm", "--command", "true")
+        self.expect(REFUSED, 'protocol: "servers"', "run", "raft/calm", "--set",
+                    "limits.early_final_ms=0")
 
     def test_a_history_with_a_stale_read_is_refuted(self):
         (self.folder / "history.edn").write_text(STALE_READ)
-        self.seedbed(FOUND, "history.edn", "check", "history.edn", "--model", "register")
+        self.expect(FOUND, "history.edn", "check", "history.edn", "--model", "register")
 
 
 if __name__ == "__main__":

@@ -1,7 +1,5 @@
 """Keeps real clocks and fixed delays out of the tests in Python, C++ and JavaScript.
 
-    python3 tests/tidy/real_time_test.py [SUITE]
-
 It reads code only. The programs that tests simulate, in strings or in files of their own, have
 virtual time. Processor time is allowed, and so is a sleep in a loop that polls.
 """
@@ -11,7 +9,8 @@ import re
 import unittest
 from pathlib import Path
 
-ROOT = Path(__file__).resolve().parents[2]
+from harness import ROOT
+
 HANG = "a deadline only ends a hang"
 # The files that may break the rule, with the reason why their verdicts hold on a slow machine.
 EXCEPTIONS = {

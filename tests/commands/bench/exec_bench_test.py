@@ -1,18 +1,14 @@
-"""The benchmark of programs, the cost of connections, and limits of the address space.
-
-    SEEDBED=build/release/bin/seedbed python3 tests/commands/bench/exec_bench_test.py [SUITE]
-"""
+"""The benchmark of programs, the cost of connections, and limits of the address space."""
 
 import os
 import pathlib
 import subprocess
 import sys
-import tempfile
 import unittest
 
-SEEDBED = os.path.abspath(os.environ["SEEDBED"])
+from harness import SEEDBED, SeedbedTest, run
+
 BENCH = pathlib.Path(__file__).resolve().parents[3] / "tools/dev/exec_bench"
-NOT_TESTED = 125
 # A test binary of Go, as far as the benchmark can tell. Its tests pass only when they are isolated.
 BINARY = """#!/bin/sh
 [ "$1" = -test.list ] && exec printf 'TestOne\\nTestTwo\\nok\\n'
@@ -30,29 +26,20 @@ flaky = true
 """
 
 
-class Case(unittest.TestCase):
+class Case(SeedbedTest):
     def setUp(self):
-        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        super().setUp()
         self.folder.chmod(0o755)
-        if subprocess.run([SEEDBED, "exec", "--", "true"], check=False).returncode == NOT_TESTED:
-            self.skipTest("the supervisor cannot run here")
-
-    def script(self, name, text):
-        (self.folder / name).write_text(text)
-        (self.folder / name).chmod(0o755)
-        return self.folder / name
 
     def rows(self, *words, status=0):
-        ran = subprocess.run([sys.executable, "-B", BENCH, *words], capture_output=True, text=True,
-                             check=False)
-        self.assertEqual(ran.returncode, status, ran.stdout + ran.stderr)
+        ran = run(status, sys.executable, "-B", BENCH, *words)
         return [[text.strip(" `") for text in line.split("|")[1:-1]]
                 for line in ran.stdout.splitlines() if "`" in line and line.startswith("|")]
 
 
 class Tables(Case):
     def test_a_baseline_is_stopped_at_the_limit_and_the_time_of_its_child_counts(self):
-        endless = self.script("endless", "#!/bin/sh\nyes & wait\n")
+        endless = self.write("endless", "#!/bin/sh\nyes & wait\n", mode=0o755)
         [row] = self.rows("programs", SEEDBED, endless, "--only", "urgent", "--limit", "1")
         self.assertEqual((row[0], row[4], row[6]), ("urgent_byte", "no end", "pass"))
         self.assertGreater(float(row[3]), 0.9)
@@ -66,8 +53,8 @@ class Tables(Case):
         probe = ["unshare", *own_user, "--net", "--pid", "--fork", "--mount-proc", "true"]
         if subprocess.run(probe, check=False).returncode != 0:
             self.skipTest("namespaces are refused")
-        self.script("binary", BINARY)
-        one, two, flaky = self.rows("tests", SEEDBED, self.script("list.toml", LIST))
+        self.write("binary", BINARY, mode=0o755)
+        one, two, flaky = self.rows("tests", SEEDBED, self.write("list.toml", LIST, mode=0o755))
         self.assertEqual([(row[1], row[3]) for row in (one, two)],
                          [("TestOne", "pass"), ("TestTwo", "fail")])
         self.assertEqual((flaky[3], flaky[5]), ("1", "native"))
@@ -85,8 +72,7 @@ class Growth(Case):
 
 class AddressSpace(Case):
     def ending(self, mib, *words):
-        ran = subprocess.run(["prlimit", f"--as={mib << 20}", SEEDBED, *words], text=True,
-                             stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
+        ran = run(None, "prlimit", f"--as={mib << 20}", SEEDBED, *words, stderr=subprocess.STDOUT)
         if ran.returncode != 0:
             self.assertEqual(ran.returncode, 2, f"{mib} MiB: {ran.stdout}")
             self.assertIn("out of memory", " ".join(ran.stdout.split()))

@@ -1,42 +1,23 @@
-"""One test of each command whose own folder of tests is slow to compile, for the quick suite.
-
-    SEEDBED=build/release/bin/seedbed python3 tests/commands/cli/features_test.py
-"""
+"""One test of each command whose own folder of tests is slow to compile, for the quick suite."""
 
 import json
-import os
 import shutil
-import subprocess
-import tempfile
 import unittest
-from pathlib import Path
 
-ROOT = Path(__file__).resolve().parents[3]
-SEEDBED = os.path.abspath(os.environ["SEEDBED"])
-PASS, FOUND, INCONCLUSIVE = 0, 1, 2
+from harness import FOUND, INCONCLUSIVE, PASS, ROOT, SeedbedTest, require
+
 BUG = "raft/crashes --mutant raft.b01-commit-old-term"
 
 
-class Features(unittest.TestCase):
-    def setUp(self):
-        self.folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
-
-    def start(self, line, *more_words):
-        return subprocess.run([SEEDBED, *line.split(), *more_words], cwd=self.folder, text=True,
-                              capture_output=True, stdin=subprocess.DEVNULL, check=False)
-
-    def seedbed(self, code, line, *more_words):
-        ran = self.start(line, *more_words)
-        self.assertEqual(ran.returncode, code, ran.stdout + ran.stderr)
-        return ran.stdout
+class Features(SeedbedTest):
+    needs_supervisor = False
 
     def test_explain_writes_a_nearby_run_that_passes(self):
         self.seedbed(PASS, f"explain {BUG} --seed 14 --time 30m --passing pass.repro")
         self.assertIn("PASS", self.seedbed(PASS, "replay pass.repro"))
 
     def test_a_replay_stops_in_gdb_at_the_failure(self):
-        if not shutil.which("gdb"):
-            self.skipTest("package gdb is not installed")
+        require("gdb")
         self.seedbed(FOUND, f"run {BUG} --seed 14 --json --record run.repro")
         stack = self.seedbed(PASS, "replay run.repro --debug-at failure --gdb",
                              "gdb -nx -batch -ex backtrace")
@@ -59,9 +40,9 @@ class Features(unittest.TestCase):
 
     def test_a_skeleton_earns_no_points_and_a_solution_all(self):
         self.seedbed(PASS, "learn start echo --lang python --dir .")
-        self.assertEqual(json.loads(self.seedbed(FOUND, "learn grade --json"))["points"], 0)
+        self.assertEqual(self.seedbed(FOUND, "learn grade --json")["points"], 0)
         shutil.copy(ROOT / "tests/commands/learn/solutions/echo.py", self.folder / "node.py")
-        self.assertEqual(json.loads(self.seedbed(PASS, "learn grade --json"))["points"], 100)
+        self.assertEqual(self.seedbed(PASS, "learn grade --json")["points"], 100)
 
     def test_shards_merge_into_one_hunt(self):
         for shard in 1, 2:

@@ -1,50 +1,32 @@
-"""`compare --save-costs` and `--check-costs`, and the table of the built-in systems.
-
-    SEEDBED=build/release/bin/seedbed python3 tests/commands/costs/costs_test.py [SUITE]
-"""
+"""`compare --save-costs` and `--check-costs`, and the table of the built-in systems."""
 
 import json
-import os
 import random
-import shlex
-import subprocess
-import tempfile
 import unittest
-from pathlib import Path
 
-ROOT = Path(__file__).resolve().parents[3]
-SEEDBED = os.path.abspath(os.environ["SEEDBED"])
-PASS, RISEN, INCONCLUSIVE, REFUSED = 0, 1, 2, 4
+from harness import FOUND, INCONCLUSIVE, PASS, REFUSED, ROOT, SeedbedTest
+
+RISEN = FOUND
 
 
-class Case(unittest.TestCase):
+class Case(SeedbedTest):
+    needs_supervisor = False
+    process_options = {"cwd": ROOT, "errors": "replace"}
+
     def setUp(self):
-        self.folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        super().setUp()
         self.table = self.folder / "costs.json"
-
-    def start(self, line):
-        ran = subprocess.run([SEEDBED, *shlex.split(line)], cwd=ROOT, text=True, errors="replace",
-                             capture_output=True, stdin=subprocess.DEVNULL, check=False)
-        if "need the supervisor" in ran.stderr:
-            self.skipTest("the supervisor cannot run here")
-        return ran
-
-    def seedbed(self, code, line):
-        ran = self.start(line)
-        self.assertEqual(ran.returncode, code, f"{line}\n{ran.stdout}{ran.stderr}")
-        return ran.stdout + ran.stderr
 
     def save(self, line):
         self.seedbed(PASS, f"compare {line} --save-costs {self.table}")
 
     def check(self, code, line=""):
-        return self.seedbed(code, f"compare --check-costs {self.table} {line}")
+        return self.start(f"compare --check-costs {self.table} {line}", code=code).output
 
     def risen(self, line):
-        ran = self.start(f"compare --check-costs {self.table} --json {line}")
-        self.assertEqual(ran.returncode, RISEN, ran.stdout + ran.stderr)
+        result = self.seedbed(RISEN, f"compare --check-costs {self.table} --json {line}")
         return {change["cost"]: [cause["part"] for cause in change["causes"]]
-                for change in json.loads(ran.stdout)["changes"]
+                for change in result["changes"]
                 if change["has_risen"] and not change["part"]}
 
 
@@ -86,7 +68,7 @@ class Tables(Case):
     def test_mistakes_are_refused(self):
         self.assertIn("has no costs of raft/crashes", self.check(REFUSED, "raft/crashes"))
         self.assertIn("--tolerance", self.check(REFUSED, "--tolerance -1"))
-        self.assertIn("SCENARIO is required", self.seedbed(REFUSED, "compare"))
+        self.assertIn("SCENARIO is required", self.start("compare", code=REFUSED).output)
 
     def test_a_table_reads_as_an_editor_saves_it(self):
         text = self.table.read_text()

@@ -1,20 +1,16 @@
 """Protocols as users write them: with statics and globals, with crashes, and with invariants.
 
-    HABITS=build/release/bin/habits_program LEASE=build/release/bin/lease_program \\
-      python3 tests/commands/ordinary/ordinary_test.py [SUITE]
+HABITS and LEASE name the programs habits_program and lease_program of a build.
 """
 
-import json
 import os
-import shlex
-import subprocess
-import tempfile
 import unittest
 from pathlib import Path
 
+from harness import FOUND, INCONCLUSIVE, NONDETERMINISM, PASS, SeedbedTest
+
 HERE = Path(__file__).resolve().parent
 LEASE_SCENARIO = HERE.parents[2] / "nodes/cpp/protocol/lease.textproto"
-PASS, FOUND, INCONCLUSIVE, NONDETERMINISM = 0, 1, 2, 6
 ECHO = """protocol: "habits" servers: 1 workload { kind: "counter" operations: 100 }
 faults { end_ms: 3000 dose { fault: "crash" slots: 2 duration_ms { min: 10 max: 100 } } }"""
 
@@ -24,27 +20,21 @@ def place_of(code):
     return f"habits.cc:{next(i for i, line in enumerate(lines, 1) if code in line)}"
 
 
-class Case(unittest.TestCase):
-    program = "HABITS"
+class Case(SeedbedTest):
+    needs_supervisor = False
+    program = os.path.abspath(os.environ["HABITS"])
 
     def setUp(self):
-        self.folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        super().setUp()
         (self.folder / "echo.textproto").write_text(ECHO)
-
-    def command(self, code, line, **variables):
-        ran = subprocess.run([os.path.abspath(os.environ[self.program]), *shlex.split(line)],
-                             cwd=self.folder, env=os.environ | variables, text=True,
-                             capture_output=True, stdin=subprocess.DEVNULL, check=False)
-        self.assertEqual(ran.returncode, code, f"{line}\n{ran.stdout}{ran.stderr}")
-        return ran.stdout
 
     def hunt(self, code, habit, more=""):
         line = f"hunt echo.textproto --mutant habits.{habit} --seeds 30 --workers 1 --json {more}"
-        return json.loads(self.command(code, line))
+        return self.seedbed(code, line)
 
     def repeat(self, code, finding):
         """Runs the printed command, without the name of the program."""
-        return json.loads(self.command(code, finding["reproduce"].split(" ", 1)[1] + " --json"))
+        return self.seedbed(code, finding["reproduce"].split(" ", 1)[1] + " --json")
 
 
 class Statics(Case):
@@ -66,7 +56,7 @@ class Statics(Case):
 
     def test_a_global_that_changes_the_timing_is_named(self):
         # One seed in seven leaves the counter at a multiple of 7, which changes no timing.
-        report = self.command(NONDETERMINISM, "run echo.textproto --mutant habits.counter --seed 1")
+        report = self.seedbed(NONDETERMINISM, "run echo.textproto --mutant habits.counter --seed 1")
         self.assertIn("the global `habits::requests_served`", report)
 
     def test_a_global_that_fails_a_later_run_is_named_and_is_no_violation(self):
@@ -107,24 +97,25 @@ class Crashes(Case):
                                  (verdict, failures[-1]["message"]))
 
     def test_the_report_has_the_stack_and_the_events_before(self):
-        report = self.command(
+        report = self.seedbed(
             FOUND, "run echo.textproto --mutant habits.null --seed 2 --trace t --record r")
         self.assertTrue(report.startswith("CRASH"), report)
         for part in "Where: on n1", place_of("return *pointer"), "What led to it", "START":
             self.assertIn(part, report)
         self.assertLessEqual(len(report.splitlines()), 40)
-        self.assertEqual(json.loads(self.command(FOUND, "check t --json"))["verdict"], "crash")
-        self.assertEqual(json.loads(self.command(FOUND, "replay r --json"))["verdict"], "crash")
+        self.assertEqual(self.seedbed(FOUND, "check t --json")["verdict"], "crash")
+        self.assertEqual(self.seedbed(FOUND, "replay r --json")["verdict"], "crash")
 
     def shrinks_and_is_judged(self, habit, verdict):
-        self.command(FOUND, f"hunt echo.textproto --mutant habits.{habit} --seeds 2 --workers 1 "
+        self.seedbed(FOUND, f"hunt echo.textproto --mutant habits.{habit} --seeds 2 --workers 1 "
                             "--record found --shrink --json")
         [kept] = (self.folder / "found").glob("*.repro")
         text = kept.read_text()
         self.assertIn(f'verdict: "{verdict}"', text)
         self.assertEqual((text.count("  fault {"), text.count("number:")), (1, 1), text)
-        self.assertIn(f"breaks {verdict} with", self.command(PASS, "regress found --json"))
-        self.assertIn("no longer breaks", self.command(FOUND, "regress found", HABITS_FIXED="1"))
+        judged = self.start("regress found --json", code=PASS)
+        self.assertIn(f"breaks {verdict} with", judged.stdout)
+        self.assertIn("no longer breaks", self.seedbed(FOUND, "regress found", HABITS_FIXED="1"))
 
     def test_a_crash_shrinks_and_is_judged(self):
         self.shrinks_and_is_judged("assert", "crash")
@@ -138,18 +129,18 @@ class EndlessLoops(Case):
 
 
 class Invariants(Case):
-    program = "LEASE"
+    program = os.path.abspath(os.environ["LEASE"])
 
     def test_the_template_fails_its_invariant_also_in_the_trace(self):
         line = f"run {LEASE_SCENARIO} --seed 1"
-        run = json.loads(self.command(FOUND, f"{line} --json"))
+        run = self.seedbed(FOUND, f"{line} --json")
         self.assertEqual(run["check"], "OneHolder")
         self.assertEqual(run["reason"].count("has inside = true"), 2)
-        self.assertIn("CRASH", self.command(FOUND, f"{line} --trace t"))
-        self.assertEqual(json.loads(self.command(FOUND, "check t --json"))["reason"], run["reason"])
+        self.assertIn("CRASH", self.seedbed(FOUND, f"{line} --trace t"))
+        self.assertEqual(self.seedbed(FOUND, "check t --json")["reason"], run["reason"])
 
     def test_without_crashes_it_passes(self):
-        self.command(PASS, f"hunt {LEASE_SCENARIO} --seeds 20 --set faults={{end_ms:10000}}")
+        self.seedbed(PASS, f"hunt {LEASE_SCENARIO} --seeds 20 --set faults={{end_ms:10000}}")
 
 
 if __name__ == "__main__":

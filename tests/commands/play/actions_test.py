@@ -145,7 +145,7 @@ class Actions(Case):
                                       ('server: "n1"', 'server: "c6"', "c6 does not take"),
                                       ('at: "1', 'at: "x1', "is not a time")]:
             (self.folder / "edited.repro").write_text(player.reproducer().replace(right, wrong))
-            self.assertIn(message, " ".join(self.seedbed("replay", "edited.repro").stderr.split()))
+            self.assertIn(message, " ".join(self.start("replay", "edited.repro").stderr.split()))
 
     def test_the_server_whose_timer_is_fired_wins_the_first_election(self):
         player = self.play(*SHORT_RAFT)
@@ -205,7 +205,7 @@ class Actions(Case):
 
     def test_the_page_of_a_plain_run_has_the_played_logs_at_its_own_events(self):
         player = self.play(*SHORT_RAFT)
-        self.seedbed("run", *SHORT_RAFT, "--seed", "1", "--html", "run.html")
+        self.start("run", *SHORT_RAFT, "--seed", "1", "--html", "run.html")
         page = data_of((self.folder / "run.html").read_text())
         plain = [event.index for event in player.load() if event.label != "ShownState"]
         self.assertEqual(len(events_in(page)), len(plain))
@@ -230,7 +230,7 @@ class Actions(Case):
 class SystemsCase(Case):
     def scenario_of_each_system(self):
         scenarios = {}
-        for row in json.loads(self.seedbed("list", "scenarios", "--json").stdout):
+        for row in json.loads(self.start("list", "scenarios", "--json").stdout):
             system, _, name = row["scenario"].partition("/")
             if name == "calm" or system not in scenarios:
                 scenarios[system] = row["scenario"]
@@ -287,7 +287,7 @@ class Students(SystemsCase):
 
 class Openings(Case):
     def test_a_learners_node_is_played_while_it_is_deterministic(self):
-        self.seedbed("learn", "start", "raft", "--lang", "python")
+        self.start("learn", "start", "raft", "--lang", "python")
         node, answer = self.folder / "raft/node.py", self.folder / "raft/answer"
         node.write_text(node.read_text().replace('"not written yet"', 'open("answer").read()'))
         answer.write_text("one")
@@ -299,7 +299,7 @@ class Openings(Case):
             player.act(SECOND, "crash", node="n2")
 
     def test_wrong_arguments_are_named(self):
-        self.seedbed("learn", "start", "raft", "--lang", "python")
+        self.start("learn", "start", "raft", "--lang", "python")
         taken = str(self.play(*SHORT_RAFT).address.port)
         (self.folder / "compose.yaml").write_text("services: {app: {command: sleep 9}}\n")
         for arguments, message in [([], "name a scenario"),
@@ -309,7 +309,7 @@ class Openings(Case):
                                    (["raft.b01-commit-old-term", "--seed", "2"], "its own seed"),
                                    (["--puzzle", "raft-lost-entri"], "raft-lost-entry"),
                                    (["compose.yaml"], "no real servers")]:
-            refused = self.seedbed("play", "--no-open", *arguments)
+            refused = self.start("play", "--no-open", *arguments)
             self.assertEqual(refused.returncode, 4, arguments)
             self.assertIn(message, " ".join(refused.stderr.split()))
 

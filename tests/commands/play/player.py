@@ -5,16 +5,13 @@ import gzip
 import http.client
 import itertools
 import json
-import os
 import re
 import subprocess
-import tempfile
-import unittest
 from collections import namedtuple
-from pathlib import Path
 from urllib.parse import urlsplit
 
-SEEDBED = os.environ["SEEDBED"]
+from harness import SEEDBED, SeedbedTest
+
 SECOND = 1_000_000
 LISTED_MESSAGES = 40  # as in web/src/play/message_list.tsx
 
@@ -128,21 +125,14 @@ class Player:
         return self.request("GET", "reproducer")[1]
 
 
-class Case(unittest.TestCase):
-    def setUp(self):
-        folder = tempfile.TemporaryDirectory()
-        self.addCleanup(folder.cleanup)
-        self.folder = Path(folder.name)
+class Case(SeedbedTest):
+    needs_supervisor = False
 
     def play(self, *arguments):
         player = Player("--no-open", *arguments, cwd=self.folder)
         self.addCleanup(lambda: self.assertEqual(player.close(), 0))
         player.post("events")
         return player
-
-    def seedbed(self, *arguments, cwd=None):
-        return subprocess.run([SEEDBED, *arguments], cwd=cwd or self.folder, capture_output=True,
-                              text=True, check=False)
 
     def act_as_previewed(self, player, time, kind, **fields):
         preview = player.preview(time, kind, **fields)
@@ -162,7 +152,7 @@ class Case(unittest.TestCase):
         downloads.mkdir(exist_ok=True)
         text = player.reproducer()
         (downloads / "play.repro").write_text(text)
-        replay = self.seedbed("replay", "play.repro", "--json", cwd=downloads)
+        replay = self.start("replay", "play.repro", "--json", cwd=downloads)
         self.assertIn(replay.returncode, (0, 1, 2), replay.stderr)
         result = json.loads(replay.stdout)
         self.assertIn(f'trace_hash: "0x{result["trace_hash"]}"', text)

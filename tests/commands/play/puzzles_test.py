@@ -7,7 +7,8 @@ import sys
 import unittest
 from pathlib import Path
 
-from player import SEEDBED, Case, Refused
+from harness import SEEDBED
+from player import Case, Refused
 
 SOLUTIONS = json.loads(Path(__file__).with_name("solutions.json").read_text())
 PUZZLE_ODDS = Path(__file__).resolve().parents[3] / "tools/dev/puzzle_odds"
@@ -27,15 +28,15 @@ def missing_conditions(player):
 
 class Listing(Case):
     def test_learn_lists_exactly_the_puzzles_that_have_a_solution(self):
-        rows = self.seedbed("learn", "puzzles").stdout.split("\n\n")[0].splitlines()
+        rows = self.start("learn", "puzzles").stdout.split("\n\n")[0].splitlines()
         self.assertEqual([row.split()[0] for row in rows], list(SOLUTIONS))
 
     def test_the_released_puzzles_keep_their_names(self):
         self.assertEqual(RELEASED - set(SOLUTIONS), set())
 
     def test_hints_come_only_on_request(self):
-        self.assertNotIn("Hint 1", self.seedbed("learn", "puzzles", "raft-lost-entry").stdout)
-        shown = self.seedbed("learn", "puzzles", "raft-lost-entry", "--hints", "1").stdout
+        self.assertNotIn("Hint 1", self.start("learn", "puzzles", "raft-lost-entry").stdout)
+        shown = self.start("learn", "puzzles", "raft-lost-entry", "--hints", "1").stdout
         self.assertIn("Hint 1 of", shown)
         self.assertNotIn("Hint 2", shown)
 

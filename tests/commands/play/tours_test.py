@@ -34,12 +34,12 @@ class Files(Case):
         for text, message in mistakes:
             with self.subTest(message):
                 (self.folder / "my.textproto").write_text(text)
-                result = self.seedbed("play", "--tour", "my.textproto", "--no-open")
+                result = self.start("play", "--tour", "my.textproto", "--no-open")
                 self.assertEqual(result.returncode, 4)
                 self.assertRegex(result.stderr, "my.textproto:" + message)
 
     def test_an_unknown_tour_is_answered_with_the_known_ones(self):
-        self.assertIn("calvin, crdt, raft", self.seedbed("play", "--tour", "paxos").stderr)
+        self.assertIn("calvin, crdt, raft", self.start("play", "--tour", "paxos").stderr)
 
 
 class Steps(Case):

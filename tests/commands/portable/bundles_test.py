@@ -7,16 +7,8 @@ import subprocess
 import tarfile
 import unittest
 
-from machines import (
-    CLOSED,
-    EXEC,
-    FOUND,
-    INCONCLUSIVE,
-    PASS,
-    PROGRAMS,
-    REFUSED,
-    Case,
-)
+from harness import FOUND, INCONCLUSIVE, PASS, REFUSED
+from machines import CLOSED, EXEC, PROGRAMS, Case
 
 
 class BundleCase(Case):

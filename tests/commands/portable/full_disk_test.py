@@ -2,9 +2,10 @@
 
 import unittest
 
-from machines import EXEC, INCONCLUSIVE, PASS, ROOT, Case, in_namespace
+from harness import INCONCLUSIVE, INTERNAL_ERROR, PASS, ROOT
+from machines import EXEC, Case, in_namespace
 
-UNWRITTEN = 3
+UNWRITTEN = INTERNAL_ERROR
 CALM = ROOT / "scenarios/raft/calm.textproto"
 HUNT = ["hunt", CALM, "--seeds", "2", "--workers", "1"]
 SUITE = [*EXEC, "--suite", "--seeds", "1"]

@@ -9,7 +9,8 @@ import tarfile
 import unittest
 from pathlib import Path
 
-from machines import EXEC, FOUND, PASS, REFUSED, ROOT, Case, in_namespace
+from harness import FOUND, PASS, REFUSED, ROOT
+from machines import EXEC, Case, in_namespace
 from secrets_test import contents_of
 
 PLANTED = re.compile(rb"planted\d{3}")

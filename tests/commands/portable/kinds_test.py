@@ -1,10 +1,12 @@
 """A finding of each kind replays in a fresh clone, and `regress` passes there after the fix."""
 
+import os
 import shutil
 import subprocess
 import unittest
 
-from machines import EXEC, FOUND, GO_CACHE, HUNT, PASS, RELEASED, ROOT, SEEDBED, Case
+from harness import FOUND, PASS, ROOT, SEEDBED
+from machines import EXEC, GO_CACHE, HUNT, RELEASED, Case
 
 
 class Kinds(Case):
@@ -84,7 +86,7 @@ class Kinds(Case):
         self.server.copy(ROOT / "nodes/python/seedbed.py")
         shutil.copytree(ROOT / "nodes/python/pytest_seedbed", self.server.folder / "pytest_seedbed",
                         dirs_exist_ok=True)
-        self.server.variables["PATH"] += f":{SEEDBED.parent}"
+        self.server.variables["PATH"] += f":{os.path.dirname(SEEDBED)}"
         words = [self.place / "venv/bin/python3", "-m", "pytest", "-p", "pytest_seedbed.plugin",
                  "--seedbed-workers=1", "--seedbed-shrink-time=1ms", "--seedbed-seeds=20"]
         self.travel_with_test_runner(words, ("test_job_queue.py", "{job: 0 ",
@@ -94,7 +96,7 @@ class Kinds(Case):
         go = self.tool("go")
         self.init("--lang", "go")
         self.travel_with_test_runner([go, "test"], ("bank.go", "id != account", "id > account"),
-                                     GOCACHE=GO_CACHE, SEEDBED_COMMAND=str(SEEDBED),
+                                     GOCACHE=GO_CACHE, SEEDBED_COMMAND=SEEDBED,
                                      SEEDBED_WORKERS="1", SEEDBED_SHRINK_TIME="1ms")
 
 

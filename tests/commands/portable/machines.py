@@ -1,4 +1,4 @@
-"""A project on a build server, and its clone on a laptop. SEEDBED names the program under test."""
+"""A project on a build server, and its clone on a laptop."""
 
 import json
 import os
@@ -7,15 +7,13 @@ import shlex
 import shutil
 import subprocess
 import tempfile
-import textwrap
 import unittest
 from pathlib import Path
 
-SEEDBED = Path(os.environ["SEEDBED"]).resolve()
-ROOT = Path(__file__).resolve().parents[3]
+from harness import FOUND, ROOT, SEEDBED, Folder, require_supervisor, run
+
 PROGRAMS = Path(__file__).resolve().parent / "programs"
 RELEASED = ROOT / "tests/released"
-PASS, FOUND, INCONCLUSIVE, REFUSED, NONDETERMINISM = 0, 1, 2, 4, 6
 HUNT = ["hunt", "--workers", "1", "--store", "none", "--fail-fast"]
 EXEC = ["exec", "--workers", "1", "--quiet"]
 CLOSED = "--set=options.supervision.closed_environment=true"
@@ -23,38 +21,17 @@ OTHER_USER = 4321
 GO_CACHE = os.environ.get("GOCACHE", os.path.expanduser("~/.cache/go-build"))
 
 
-class Machine:
+class Machine(Folder):
     """A folder in which commands run, with their variables and an installation of Seedbed."""
 
     def __init__(self, folder, variables, program=SEEDBED, prefix=()):
-        self.folder, self.variables, self.program, self.prefix = folder, variables, program, prefix
-
-    def write(self, name, text):
-        (self.folder / name).parent.mkdir(parents=True, exist_ok=True)
-        (self.folder / name).write_text(textwrap.dedent(text))
-
-    def read(self, name):
-        return (self.folder / name).read_text()
-
-    def edit(self, name, old, new):
-        assert old in self.read(name), f"{name} has no {old!r}"
-        (self.folder / name).write_text(self.read(name).replace(old, new))
-
-    def copy(self, *files):
-        for file in files:
-            shutil.copy(file, self.folder)
+        super().__init__(folder)
+        self.variables, self.program, self.prefix = variables, program, prefix
 
     def run(self, code, *words, **variables):
         """A variable of None is removed. `code` None accepts any exit status."""
         merged = {name: value for name, value in (self.variables | variables).items() if value}
-        ran = subprocess.run([*self.prefix, *map(str, words)], cwd=self.folder, env=merged,
-                             stdin=subprocess.DEVNULL, capture_output=True, encoding="utf-8",
-                             errors="replace", check=False)
-        ran.text = " ".join((ran.stdout + ran.stderr).split())  # reports wrap their lines
-        if "need the supervisor" in ran.text:
-            raise unittest.SkipTest("the supervisor cannot run here")
-        assert code in (None, ran.returncode), f"{words} exited with {ran.returncode}: {ran.text}"
-        return ran
+        return run(code, *self.prefix, *words, cwd=self.folder, env=merged, errors="replace")
 
     def seedbed(self, code, *words, **variables):
         return self.run(code, self.program, *words, **variables)
@@ -82,6 +59,7 @@ def in_namespace(script):
 
 class Case(unittest.TestCase):
     def setUp(self):
+        require_supervisor()
         self.place = Path(self.enterContext(tempfile.TemporaryDirectory(prefix="seedbed-")))
         self.server = self.machine("build-server/shop", {"CI": "true", "JOB_NUMBER": "17"})
         (self.server.folder / ".git").mkdir()

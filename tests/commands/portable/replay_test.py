@@ -1,7 +1,4 @@
-"""A replay says whether it is the recorded run, and why not.
-
-    SEEDBED=build/release/bin/seedbed python3 tests/commands/portable/replay_test.py [SUITE]
-"""
+"""A replay says whether it is the recorded run, and why not."""
 
 import os
 import re
@@ -10,19 +7,8 @@ import subprocess
 import time
 import unittest
 
-from machines import (
-    CLOSED,
-    EXEC,
-    FOUND,
-    GO_CACHE,
-    HUNT,
-    PASS,
-    PROGRAMS,
-    REFUSED,
-    RELEASED,
-    SEEDBED,
-    Case,
-)
+from harness import FOUND, PASS, REFUSED, SEEDBED
+from machines import CLOSED, EXEC, GO_CACHE, HUNT, PROGRAMS, RELEASED, Case
 
 
 class Causes(Case):

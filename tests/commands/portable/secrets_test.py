@@ -7,7 +7,8 @@ import sqlite3
 import unittest
 import urllib.parse
 
-from machines import EXEC, FOUND, HUNT, PASS, REFUSED, ROOT, SEEDBED, Case
+from harness import FOUND, PASS, REFUSED, ROOT, SEEDBED
+from machines import EXEC, HUNT, Case
 
 PLANTED = {
     "DB_PASSWORD": "Tr0ub4dor&3/horse",
@@ -197,7 +198,7 @@ class Origins(Case):
 class PublishedFiles(SecretCase):
     def job(self, **variables):
         """Runs the job of CI, and returns what it has printed."""
-        return self.server.run(FOUND, "bash", ROOT / "integrations/ci.sh", SEEDBED=str(SEEDBED),
+        return self.server.run(FOUND, "bash", ROOT / "integrations/ci.sh", SEEDBED=SEEDBED,
                                SEEDBED_SCENARIOS="compose.yaml", **variables).text
 
     def published(self):

@@ -1,8 +1,4 @@
-"""redis_cluster on real sockets, with Debian's redis-cli, redis-py and redis-server.
-
-    SEEDBED=build/release/bin/seedbed \
-        /usr/bin/python3 tests/commands/redis_cluster/real_clients_test.py
-"""
+"""redis_cluster on real sockets, with Debian's redis-cli, redis-py and redis-server."""
 
 import contextlib
 import logging

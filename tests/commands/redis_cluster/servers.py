@@ -10,6 +10,8 @@ import subprocess
 import tempfile
 import time
 
+from harness import SEEDBED
+
 HOST = "127.0.0.1"
 DEADLINE_SECONDS = 300
 
@@ -100,7 +102,7 @@ class SeedbedCluster(Servers):
     def start(self, servers=6, masters=3, node_timeout_ms=15_000):
         """The timeout is that of Redis, so that a busy machine causes no failover."""
         self.ports = free_ports(servers)
-        self.command = [os.environ["SEEDBED"], "serve", "redis_cluster/calm", "--data",
+        self.command = [SEEDBED, "serve", "redis_cluster/calm", "--data",
                         self.directory, "--set", f"servers={servers}", "--set",
                         f"options.masters={masters}", "--set",
                         f"options.node_timeout_ms={node_timeout_ms}"]

@@ -1,21 +1,14 @@
-"""What a person reads: the default reports, and the answers to slips on the command line.
-
-    SEEDBED=build/release/bin/seedbed python3 tests/commands/reports/reports_test.py [SUITE]
-"""
+"""What a person reads: the default reports, and the answers to slips on the command line."""
 
 import json
 import os
 import re
-import shlex
-import subprocess
-import tempfile
 import unittest
 from pathlib import Path
 from xml.etree import ElementTree
 
-ROOT = Path(__file__).resolve().parents[3]
-SEEDBED = os.path.abspath(os.environ["SEEDBED"])
-PASS, FOUND, REFUSED = 0, 1, 4
+from harness import FOUND, PASS, REFUSED, ROOT, SEEDBED, SeedbedTest, require_supervisor, unwrapped
+
 LINES, COLUMNS = 40, 100
 
 
@@ -24,28 +17,14 @@ def height(report):
     return sum(1 + max(len(line) - 1, 0) // COLUMNS for line in report.splitlines())
 
 
-def unwrapped(report):
-    return " ".join(report.split())
+class Case(SeedbedTest):
+    needs_supervisor = False
+    program = "seedbed"
 
-
-class Case(unittest.TestCase):
     def setUp(self):
-        self.folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
-
-    def start(self, line):
+        super().setUp()
         path = f"{Path(SEEDBED).parent}:/usr/bin:{os.environ['PATH']}"
-        ran = subprocess.run(["seedbed", *shlex.split(line)], cwd=self.folder, text=True,
-                             env=os.environ | {"PATH": path, "COLUMNS": str(COLUMNS)},
-                             capture_output=True, stdin=subprocess.DEVNULL, check=False)
-        if "need the supervisor" in ran.stderr:
-            self.skipTest("the supervisor cannot run here")
-        return ran
-
-    def seedbed(self, code, line):
-        ran = self.start(line)
-        self.assertEqual(ran.returncode, code, f"{line}\n{ran.stdout}{ran.stderr}")
-        self.log = ran.stderr
-        return ran.stdout
+        self.variables |= {"PATH": path, "COLUMNS": str(COLUMNS)}
 
     def history(self, name, *operations):
         """An operation is a function, its value and its outcome. They follow one another."""
@@ -56,7 +35,7 @@ class Case(unittest.TestCase):
                       f"{{:process {process} :type :{outcome} :f :{function} :value {value}}}"]
         (self.folder / name).write_text("\n".join(lines))
 
-    def assert_in_order(self, text, *parts):
+    def assert_contains(self, text, *parts):
         self.assertRegex(unwrapped(text), ".*".join(re.escape(part) for part in parts))
 
 
@@ -71,25 +50,27 @@ class Screen(Case):
         self.assertLessEqual(10 * len(long), len(files), long)
 
     def test_the_template_of_a_server_fits_although_it_is_not_shrunk(self):
+        require_supervisor()
         self.seedbed(PASS, "init --template server")
         report = self.seedbed(FOUND, "hunt server.textproto --fail-fast --workers 1 --record found")
         self.assertLessEqual(height(report), LINES, report)
-        self.assert_in_order(report, "Should be:", "power cut lost", "Some may not matter.")
+        self.assert_contains(report, "Should be:", "power cut lost", "Some may not matter.")
         self.assertNotRegex(report, r"\bkit\b")
 
     def test_the_template_of_a_store_fits_although_it_is_not_shrunk(self):
+        require_supervisor()
         self.seedbed(PASS, "init --template store")
         report = self.seedbed(FOUND, "hunt servers/store --command 'python3 -S adapter.py' "
                                      "--fail-fast --workers 1 --record found")
         self.assertLessEqual(height(report), LINES, report)
-        self.assert_in_order(report, "What led to it", "c2 -> store", "next:")
+        self.assert_contains(report, "What led to it", "c2 -> store", "next:")
 
 
 class Answers(Case):
     def test_the_first_bug_of_a_newcomer_loses_a_write_among_three_servers(self):
         self.assertIn("replay raft-lost-write", self.seedbed(PASS, "run raft/calm --seed 1"))
         report = self.seedbed(FOUND, "replay raft-lost-write")
-        self.assert_in_order(report, 'get(k1) by c4 returned "c4.10"', 'Should be: "c4.16"',
+        self.assert_contains(report, 'get(k1) by c4 returned "c4.10"', 'Should be: "c4.16"',
                              "partition n1 c4 | n2 n3", 'ClientCommand put k1 "c4.16"', "LEADER t2",
                              "next: seedbed replay raft-lost-write --details")
 
@@ -110,12 +91,12 @@ class Answers(Case):
                  "returned [2 3] ")):
             self.history("h.edn", *operations)
             report = self.seedbed(FOUND, f"check h.edn --model {model}")
-            self.assert_in_order(report, "VIOLATION h.edn because", "should be", due, "judged")
+            self.assert_contains(report, "VIOLATION h.edn because", "should be", due, "judged")
 
     def test_an_explanation_begins_with_the_cause(self):
         report = self.seedbed(PASS, "explain raft.no-session-check --time 30m")
-        self.assert_in_order(report, "Why - The cause is one fault: message_duplicate of "
-                                     "ClientCommand (get k1) from c8 to n5")
+        self.assert_contains(report, "Why - The cause is one fault: message_duplicate of "
+                             "ClientCommand (get k1) from c8 to n5")
         self.assertLessEqual(height(report), LINES, report)
 
 
@@ -125,7 +106,7 @@ class Hunts(Case):
     def test_all_views_of_a_finding_have_the_same_answers(self):
         report = self.seedbed(FOUND, f"{self.HUNT} --junit j.xml --sarif s.sarif")
         self.assertLessEqual(height(report), LINES, report)
-        self.assert_in_order(report, "FOUND", "VoteDurable:", "Should be:", "What led to it",
+        self.assert_contains(report, "FOUND", "VoteDurable:", "Should be:", "What led to it",
                              "next: seedbed run raft/crashes")
         answers = unwrapped(report[report.index("VoteDurable:"):report.index("Note:")])
         failure = ElementTree.parse(self.folder / "j.xml").find(".//failure")
@@ -141,11 +122,13 @@ class Hunts(Case):
 
     def test_a_pass_says_what_was_tried_and_what_was_not(self):
         report = self.seedbed(PASS, "hunt raft/crashes --seeds 20")
-        self.assert_in_order(report, "Every run passed.", "faults", "crash (", "not tried", "clock")
+        self.assert_contains(report, "Every run passed.", "faults", "crash (", "not tried", "clock")
         self.assertLessEqual(height(report), 8, report)
 
 
 class Programs(Case):
+    needs_supervisor = True
+
     def test_a_hunt_of_real_servers_keeps_only_the_faults_that_matter(self):
         (self.folder / "s.sh").write_text("mkdir /tmp/lock || exit 1; exec sleep 999")
         (self.folder / "s.textproto").write_text("""
@@ -188,7 +171,7 @@ class SeveralFiles(Case):
                          [["VIOLATION", "bad.edn"], ["ERROR", "absent.edn"], ["PASS", "good.edn"]])
         self.assertIn('nothing ever wrote "2"', lines[0])
         self.assertIn("absent.edn: cannot be read", self.log)
-        objects = self.seedbed(FOUND, "check good.edn bad.edn --json").splitlines()
+        objects = self.start("check good.edn bad.edn --json", code=FOUND).stdout.splitlines()
         self.assertEqual([json.loads(line)["verdict"] for line in objects], ["pass", "violation"])
 
 

@@ -4,7 +4,7 @@ import json
 import signal
 import unittest
 
-from machines import FOUND, INCONCLUSIVE, PASS, REFUSED, ROOT
+from harness import FOUND, INCONCLUSIVE, PASS, REFUSED, ROOT
 from projects import SUITE, Project
 
 SIGNAL_WHEN = ROOT / "tests/shell/signal_when"

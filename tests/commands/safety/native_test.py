@@ -4,7 +4,8 @@ import shutil
 import unittest
 from pathlib import Path
 
-from machines import FOUND, GO_CACHE, OTHER_USER, PASS, REFUSED, in_namespace
+from harness import FOUND, PASS, REFUSED
+from machines import GO_CACHE, OTHER_USER, in_namespace
 from projects import SUITE, Project, contents
 
 BUILD_NOTE = "building outside of the simulation"

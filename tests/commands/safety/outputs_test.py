@@ -2,7 +2,8 @@
 
 import unittest
 
-from machines import EXEC, FOUND, HUNT, PASS, REFUSED, Case
+from harness import FOUND, PASS, REFUSED
+from machines import EXEC, HUNT, Case
 
 SCENARIO = 'protocol: "raft"\nworkload { kind: "register" operations: 5 }\n'
 RUN = ["run", "a.textproto", "--seed", "1"]

@@ -3,7 +3,8 @@
 import json
 import os
 
-from machines import ROOT, Case
+from harness import ROOT
+from machines import Case
 
 SUITE = ["exec", "--suite", "--seeds", "1", "--workers", "1", "--no-shrink"]
 # Fails unless each change succeeds.

@@ -4,7 +4,8 @@ import subprocess
 import tarfile
 import unittest
 
-from machines import EXEC, FOUND, PASS, REFUSED, Case
+from harness import FOUND, PASS, REFUSED
+from machines import EXEC, Case
 
 RECORD = [*EXEC, "--seeds", "1", "--record", "a.repro"]
 

@@ -5,11 +5,10 @@ import shutil
 import subprocess
 import unittest
 
-from machines import FOUND, REFUSED
+from harness import FOUND, NOTHING_MATCHED, REFUSED
 from projects import SUITE, Project, contents
 
 USES_THE_REAL_MACHINE = {"serve"}
-NOTHING_TO_DO = 5
 # Each is given if the verb has it.
 OPTIONS = {"--seeds": ["1"], "--workers": ["1"], "--no-shrink": [], "--nearby": ["1"],
            "--time": ["1s"], "--no-open": [], "--port": ["0"], "--out": ["../out/written"]}
@@ -80,7 +79,7 @@ class EveryVerb(Project):
             if verb in FURTHER_INPUTS:
                 statuses.add(self.status_of(verb, *FURTHER_INPUTS[verb]))
             with self.subTest(verb):
-                self.assertTrue(statuses - {REFUSED, NOTHING_TO_DO}, "add one to FURTHER_INPUTS")
+                self.assertTrue(statuses - {REFUSED, NOTHING_MATCHED}, "add one to FURTHER_INPUTS")
                 # Findings go there if no option names a folder.
                 shutil.rmtree(self.server.folder / ".seedbed", ignore_errors=True)
                 self.assert_unchanged(self.before)

@@ -1,10 +1,7 @@
 """What happens when the services of a Compose file run: time scales, late state, Docker's
 behaviour, stand-ins and outside hosts.
-
-    SEEDBED=build/release/bin/seedbed python3 tests/programs/compose/applications_test.py [SUITE]
 """
 
-import glob
 import itertools
 import os
 import pathlib
@@ -13,13 +10,13 @@ import shutil
 import subprocess
 import unittest
 
-from compose_test import FOUND, INCONCLUSIVE, NO_FAULTS, PASS, REFUSED, SEEDBED, Case
+from compose_harness import NO_FAULTS, ComposeTest
+from harness import FOUND, INCONCLUSIVE, PASS, PYTHON, REFUSED, require, require_postgres
 
 PROGRAMS = pathlib.Path(__file__).resolve().parent / "programs"
-PYTHON = "/usr/bin/python3 -S"
 
 
-class Application(Case):
+class Application(ComposeTest):
     def write_store(self, service="", extension="history: {model: set}", faults="{dose: []}"):
         shutil.copytree(PROGRAMS, self.folder, dirs_exist_ok=True)
         self.write("compose.yaml", f"""
@@ -36,13 +33,8 @@ class Application(Case):
             """)
 
     def hunt(self, code, seeds, *words):
-        report = self.seedbed(code, "hunt", "compose.yaml", "--seeds", str(seeds), "--workers", "1",
-                              "--store", "none", *words)
-        return " ".join(report.split())
-
-    def need(self, program):
-        if shutil.which(program) is None:
-            self.skipTest(f"there is no {program}")
+        return self.one_line(code, "hunt", "compose.yaml", "--seeds", str(seeds), "--workers", "1",
+                             "--store", "none", *words)
 
 
 class Late(Application):
@@ -184,8 +176,7 @@ class TimeScales(Application):
     def test_a_long_hunt_says_how_long_it_will_take(self):
         self.write("compose.yaml", "services: {app: {command: sleep 100000}}\n")
         words = ["hunt", "compose.yaml", "--seeds", "10000000", "--workers", "1", "--store", "none"]
-        with subprocess.Popen([SEEDBED, *words], cwd=self.folder, env=self.variables, text=True,
-                              stdout=subprocess.DEVNULL, stderr=subprocess.PIPE) as hunt:
+        with self.spawn(*words, stdout=subprocess.DEVNULL) as hunt:
             # A line of progress would come only after the estimate.
             lines = itertools.dropwhile(lambda line: "seeds" not in line and "ETA" not in line,
                                         hunt.stderr)
@@ -447,7 +438,7 @@ class OutsideWorld(Application):
         self.run_project(REFUSED, "--set", "clocks.start_date=2031-02-30")
 
     def test_a_certificate_of_today_gets_a_hint_at_a_date_that_works(self):
-        self.need("openssl")
+        require("openssl")
         subprocess.run(["openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-keyout",
                         "key.pem", "-out", "cert.pem", "-subj", "/CN=pay.example", "-addext",
                         "subjectAltName=DNS:pay.example"],
@@ -471,8 +462,7 @@ class OutsideWorld(Application):
 
 class StandIns(Application):
     def write_database(self, keys, extension=""):
-        if not glob.glob("/usr/lib/postgresql/*/bin/initdb"):
-            self.need("initdb")
+        require_postgres()
         self.write("compose.yaml", f"""
             services:
               db:
@@ -505,7 +495,7 @@ class StandIns(Application):
         self.run_project(PASS)
 
     def test_mariadb_reads_the_option_files_that_the_service_mounts(self):
-        self.need("mariadb-install-db")
+        require("mariadb-install-db")
         self.variables["LD_LIBRARY_PATH"] = os.environ.get("LD_LIBRARY_PATH", "")
         self.write("own.cnf", "[mysqld]\nmax_connections = 23\n")
         self.write("compose.yaml", """

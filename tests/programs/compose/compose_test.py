@@ -1,72 +1,18 @@
-"""Compose files as scenarios, through the command line.
+"""Compose files as scenarios, through the command line."""
 
-    SEEDBED=build/release/bin/seedbed python3 tests/programs/compose/compose_test.py [SUITE]
-"""
-
-import glob
-import json
 import os
 import pathlib
 import shutil
-import subprocess
-import tempfile
-import textwrap
 import unittest
 
-SEEDBED = os.path.abspath(os.environ["SEEDBED"])
+from compose_harness import NO_FAULTS, ComposeTest
+from harness import FOUND, INCONCLUSIVE, PASS, REFUSED, require_postgres
+
 SHOP = pathlib.Path(__file__).resolve().parents[1] / "known_bugs/shop"
-PASS, FOUND, INCONCLUSIVE, REFUSED = 0, 1, 2, 4
-NO_FAULTS = "x-seedbed: {faults: {end_ms: 600, dose: []}}\n"
 ONE_KILL = "x-seedbed: {faults: {end_ms: 3000, dose: {fault: kill, odds_percent: 100}}}\n"
 
 
-class Case(unittest.TestCase):
-    def setUp(self):
-        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory())).resolve()
-        self.variables = {"PATH": os.environ["PATH"]}
-
-    def write(self, name, *texts):
-        (self.folder / name).parent.mkdir(parents=True, exist_ok=True)
-        (self.folder / name).write_text("".join(textwrap.dedent(text) for text in texts))
-
-    def seedbed(self, code, *words):
-        ran = subprocess.run([SEEDBED, *words], cwd=self.folder, env=self.variables, text=True,
-                             capture_output=True, stdin=subprocess.DEVNULL, check=False)
-        if "need the supervisor" in ran.stderr:
-            self.skipTest("the supervisor cannot run here")
-        if code is not None:
-            self.assertEqual(ran.returncode, code, ran.stdout + ran.stderr)
-        self.log = ran.stderr
-        return json.loads(ran.stdout) if "--json" in words and ran.stdout else ran.stdout
-
-    def require_postgres(self):
-        if not shutil.which("initdb") and not glob.glob("/usr/lib/postgresql/*/bin/initdb"):
-            self.skipTest("needs the package postgresql-15")
-
-    def require_redis(self):
-        if not shutil.which("redis-check-rdb"):
-            self.skipTest("needs the package redis-tools")
-        # The package redis-server would start a service. Its program is this link.
-        (self.folder / "redis-server").symlink_to(shutil.which("redis-check-rdb"))
-        self.variables["PATH"] += f":{self.folder}"
-
-    def services(self, *files):
-        return self.seedbed(PASS, "compose", *(files or ["compose.yaml"]), "--json")["services"]
-
-    def run_project(self, code, *words):
-        """Returns the report, on one line."""
-        report = self.seedbed(code, "run", "compose.yaml", "--seed", "1",
-                              "--set", "options.show_stderr=true", *words)
-        return " ".join(report.split())
-
-    def assert_in_order(self, *texts):
-        rest = self.log
-        for text in texts:
-            self.assertIn(text, rest, self.log)
-            rest = rest.split(text, 1)[1]
-
-
-class Reading(Case):
+class Reading(ComposeTest):
     def test_variables_come_from_the_environment_and_from_env_files(self):
         self.variables["OUTER"] = "outer"
         self.write(".env", "OUTER=hidden\nexport EMPTY=\nTAG='$1' # note\nTWO=\"a\\n${TAG}\"\n")
@@ -266,7 +212,7 @@ class Reading(Case):
         self.assertEqual(service["healthcheck"]["test"], [])
 
 
-class Refusals(Case):
+class Refusals(ComposeTest):
     def refuse(self, text, line, *parts):
         self.write("compose.yaml", text)
         self.seedbed(REFUSED, "run", "compose.yaml")
@@ -338,7 +284,7 @@ class Refusals(Case):
         self.assertRegex(self.log, r"\.env:\d+: .* 16 MiB")
 
 
-class Runs(Case):
+class Runs(ComposeTest):
     def test_services_start_in_the_order_of_their_conditions(self):
         self.write("compose.yaml", """
             services:
@@ -443,7 +389,7 @@ class Runs(Case):
         self.assertGreater(sum(first["faults"].values()), 0)
 
 
-class SharedMounts(Case):
+class SharedMounts(ComposeTest):
     def write_project(self, reader, mount="./files:/in", writer_mount="./files:/out"):
         self.write("compose.yaml", f"""
             services:
@@ -480,7 +426,7 @@ class SharedMounts(Case):
         self.assertIn("was not simulated: the host's socket", self.run_project(FOUND))
 
 
-class Images(Case):
+class Images(ComposeTest):
     def run_database(self, code, options, command="true", rest=""):
         self.write("in/s.textproto", f"""\
             protocol: "servers" role {{ name: "app" command: "{command}" }} {rest}
@@ -499,7 +445,7 @@ class Images(Case):
         self.assertIn("4711", report)
 
     def test_a_scenario_gets_postgres_and_its_schema_from_one_line(self):
-        self.require_postgres()
+        require_postgres()
         self.check_sql_database("postgres", "psql postgresql://postgres@db/shop -c", "POSTGRES_DB")
 
     def test_a_scenario_gets_mariadb_and_its_schema_from_one_line(self):
@@ -530,7 +476,7 @@ class Images(Case):
                 self.assert_in_order("in/s.textproto:2:", message)
 
     def test_postgres_has_its_user_password_database_and_schema(self):
-        self.require_postgres()
+        require_postgres()
         self.write("init/1.sql", "CREATE TABLE t (n int);\nCOPY t FROM stdin;\n41\n\\.\n")
         self.write("init/2.sh", 'psql -U "$POSTGRES_USER" "$POSTGRES_DB" -c "UPDATE t SET n = n+1"')
         self.write("query.sh", """

@@ -1,13 +1,11 @@
-"""Scenarios in JSON, through the command line.
-
-    SEEDBED=build/release/bin/seedbed python3 tests/programs/compose/json_test.py [SUITE]
-"""
+"""Scenarios in JSON, through the command line."""
 
 import json
 import re
 import unittest
 
-from compose_test import PASS, REFUSED, Case
+from compose_harness import ComposeTest
+from harness import PASS, REFUSED
 
 NODES = {"role": [{"name": "s", "command": "true"}, {"name": "c", "command": "true", "client": 1}]}
 NODES_TEXT = 'role { name: "s" command: "true" } role { name: "c" command: "true" client: true }\n'
@@ -19,7 +17,7 @@ RATES = """loss_permille { min: 0 max: 30 } duplicate_permille { min: 0 max: 30 
            reorder_permille { min: 0 max: 100 }"""
 
 
-class JsonCase(Case):
+class JsonCase(ComposeTest):
     def recorded(self, name, content):
         """The scenario of a run of that file, with the hash by which a change is noticed."""
         (self.folder / name).write_bytes(content)

@@ -1,25 +1,17 @@
-"""Test templates of Antithesis, as a user meets them on the command line.
-
-    SEEDBED=build/release/bin/seedbed python3 tests/programs/composer/composer_test.py [SUITE]
-"""
+"""Test templates of Antithesis, as a user meets them on the command line."""
 
 import dataclasses
 import functools
 import itertools
 import json
-import os
-import pathlib
 import re
-import shutil
-import subprocess
 import tempfile
 import unittest
 import unittest.mock
 
-SEEDBED = os.path.abspath(os.environ["SEEDBED"])
-REPOSITORY = pathlib.Path(__file__).resolve().parents[3]
-EXAMPLE = str(REPOSITORY / "scenarios/servers/test_template.textproto")
-GAP = 7
+from harness import INCOMPLETE, ROOT, Project, SeedbedTest
+
+EXAMPLE = str(ROOT / "scenarios/servers/test_template.textproto")
 FAULTS_END_NS = 3_000_000_000
 SERVER = 'role { name: "db" command: "sleep 1000" }\n'
 SHORT = "workload { operations: 8 } faults { end_ms: 3000 } limits { settle_ms: 0 }\n"
@@ -82,51 +74,36 @@ def executions_in(events):
     return executions
 
 
-class Project:
+class Templates(Project):
     """A folder with the scenario s.textproto and the templates of a test."""
-
-    def __init__(self, folder):
-        self.folder = pathlib.Path(folder)
-
-    def write(self, name, text, mode=0o644):
-        path = self.folder / name
-        path.parent.mkdir(parents=True, exist_ok=True)
-        path.write_bytes(text.encode())
-        path.chmod(mode)
 
     def commands(self, template="main", **scripts):
         for name, script in scripts.items():
-            self.write(f"{template}/{name}", f"#!/bin/sh\n{script}\n", 0o755)
+            self.write(f"{template}/{name}", f"#!/bin/sh\n{script}\n", mode=0o755)
 
     def scenario(self, text=SERVER + SHORT, template="main"):
         self.write("s.textproto", f'protocol: "servers" test_template: "{template}"\n{text}')
 
-    def seedbed(self, *words):
-        ran = subprocess.run([SEEDBED, *words], cwd=self.folder, capture_output=True, text=True,
-                             stdin=subprocess.DEVNULL, check=False)
-        if "need the supervisor" in ran.stderr:
-            raise unittest.SkipTest(ran.stderr.strip())
-        return ran
-
     def events(self, record):
-        shown = self.seedbed("show", record, "--json").stdout
+        shown = self.start("show", record, "--json").stdout
         return [json.loads(line) for line in shown.splitlines()]
 
     def run(self, seed=1, *words):
-        ran = self.seedbed("run", "s.textproto", "--seed", str(seed), "--json", "--trace", "t",
-                           *words)
+        ran = self.start("run", "s.textproto", "--seed", str(seed), "--json", "--trace", "t",
+                         *words)
         assert ran.stdout.startswith("{"), ran.stderr
         events = self.events("t")
         return Run(json.loads(ran.stdout), events, executions_in(events))
 
     def hunt(self, seeds, scenario="s.textproto"):
-        return self.seedbed("hunt", scenario, "--seeds", seeds, "--store", "none", "--workers", "1",
-                            "--twice", "0")
+        return self.start("hunt", scenario, "--seeds", seeds, "--store", "none", "--workers", "1",
+                          "--twice", "0")
 
 
-class Case(unittest.TestCase):
+class Case(SeedbedTest):
     def setUp(self):
-        self.project = Project(self.enterContext(tempfile.TemporaryDirectory()))
+        super().setUp()
+        self.project = Templates(self.folder)
         self.project.scenario()
 
     def expect(self, run, verdict, check=None, reason=""):
@@ -138,7 +115,7 @@ class Case(unittest.TestCase):
 @functools.cache
 def runs_with_all_prefixes():
     with tempfile.TemporaryDirectory() as folder:
-        project = Project(folder)
+        project = Templates(folder)
         seconds = {"first_a": 0.3, "first_b": 0.4, "parallel_driver_short": 0.2,
                    "parallel_driver_long": 0.7, "serial_driver_a": 0.3, "singleton_driver_a": 3,
                    "anytime_a": 0.6, "eventually_a": 0.1, "finally_a": 0.1}
@@ -257,14 +234,14 @@ class Findings(Case):
         run = self.project.run(1, "--record", "whole.repro")
         self.expect(run, "violation", "finally_check", "exited with status 3; its stderr: marked")
         self.assertGreater(len(run.executions), 5)
-        self.project.seedbed("shrink", "whole.repro", "--out", "small.repro", "--time", "1h")
+        self.project.start("shrink", "whole.repro", "--out", "small.repro", "--time", "1h")
         self.assertEqual([one.name for one in executions_in(self.project.events("small.repro"))],
                          ["first_a", "parallel_driver_mark", "finally_check"])
-        report = self.project.seedbed("replay", "small.repro").stdout
+        report = self.project.start("replay", "small.repro").stdout
         self.assertIn("the same run, event by event", report)
         self.assertRegex(report, r"\d\.\d+ s .*#9 finally_check starts")
         self.project.commands(anytime_idle="false")
-        self.assertRegex(self.project.seedbed("replay", "small.repro").stdout,
+        self.assertRegex(self.project.start("replay", "small.repro").stdout,
                          "have changed: .*anytime_idle")
 
     def test_a_failing_assertion_is_caught_and_replays_after_a_crash_of_the_composer(self):
@@ -275,7 +252,7 @@ class Findings(Case):
         self.expect(run, "violation", "no debt", "balance=-1")
         self.assertTrue(run.kinds("crash"))
         self.assertIn("the same run, event by event",
-                      self.project.seedbed("replay", "whole.repro").stdout)
+                      self.project.start("replay", "whole.repro").stdout)
 
     def test_a_command_that_dies_of_a_signal_fails(self):
         self.project.commands(singleton_driver_a="kill -KILL $$")
@@ -304,7 +281,7 @@ class Findings(Case):
     def test_a_command_that_never_exits_with_0_is_a_gap_of_the_hunt(self):
         self.project.commands(singleton_driver_a="exec sleep 99", eventually_a="true")
         ran = self.project.hunt("1..3")
-        self.assertEqual(ran.returncode, GAP, ran.stdout)
+        self.assertEqual(ran.returncode, INCOMPLETE, ran.stdout)
         self.assertIn("met sometimes: singleton_driver_a exits with 0",
                       " ".join(ran.stdout.split()))
         self.project.commands(singleton_driver_a="true")
@@ -354,7 +331,7 @@ class Surroundings(Case):
 
 class Refusals(Case):
     def refused(self, message):
-        ran = self.project.seedbed("run", "s.textproto")
+        ran = self.project.start("run", "s.textproto")
         self.assertEqual((ran.returncode, ran.stdout), (4, ""), ran.stderr)
         self.assertIn(message, ran.stderr)
 
@@ -369,7 +346,7 @@ class Refusals(Case):
             ("finally_a", "true\n", 0o755, "does not say what runs it"),
         ]:
             with self.subTest(message):
-                self.project.write(f"main/{name}", text, mode)
+                self.project.write(f"main/{name}", text, mode=mode)
                 self.refused(message)
                 (self.project.folder / "main" / name).unlink()
 
@@ -388,20 +365,15 @@ class Refusals(Case):
 class Example(Case):
     def setUp(self):
         super().setUp()
-        # The package redis-tools has the server under this name.
-        server = shutil.which("redis-server") or shutil.which("redis-check-rdb")
-        if not (server and shutil.which("redis-cli")):
-            self.skipTest("needs the package redis-tools")
-        (self.project.folder / "redis-server").symlink_to(server)
-        path = f"{os.environ['PATH']}:{self.project.folder}"
-        self.enterContext(unittest.mock.patch.dict(os.environ, PATH=path))
+        self.require_redis()
+        self.project.variables = self.variables
 
     def test_every_command_succeeds_in_some_run(self):
         ran = self.project.hunt("1..8", EXAMPLE)
         self.assertEqual(ran.returncode, 0, ran.stdout + ran.stderr)
 
     def test_a_run_repeats(self):
-        ran = self.project.seedbed("run", EXAMPLE, "--seed", "1", "--twice")
+        ran = self.project.start("run", EXAMPLE, "--seed", "1", "--twice")
         self.assertEqual(ran.returncode, 0, ran.stdout + ran.stderr)
 
 

@@ -1,7 +1,4 @@
-"""The life and the files of containers, through the command line.
-
-    SEEDBED=build/release/bin/seedbed python3 tests/programs/containers/containers_test.py [SUITE]
-"""
+"""The life and the files of containers, through the command line."""
 
 import json
 import pathlib
@@ -11,14 +8,14 @@ import subprocess
 import sys
 import unittest
 
-sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1] / "compose"))
+from compose_harness import NO_FAULTS, ComposeTest
+from harness import FOUND, INCONCLUSIVE, PASS, PYTHON, SEEDBED
+
 sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1] / "images"))
 
 from builder import archive, entry, folder, host_programs, saved, tar
-from compose_test import FOUND, INCONCLUSIVE, NO_FAULTS, PASS, SEEDBED, Case
 
 HERE = pathlib.Path(__file__).resolve().parent
-PYTHON = "/usr/bin/python3 -S"
 
 
 def one_fault(fault, role):
@@ -27,10 +24,8 @@ def one_fault(fault, role):
             "duration_ms: 1000, max_disk_operation: 9, at_disk_operation_percent: 0}}}\n")
 
 
-class EngineResults(Case):
+class EngineResults(ComposeTest):
     def compare(self, way, cases=HERE.parents[1] / "containers"):
-        self.write("compose.yaml", "services: {a: {command: 'true'}}\n", NO_FAULTS)
-        self.run_project(PASS)  # or skips
         return subprocess.run(
             [sys.executable, HERE.parents[2] / "tools/dev/compare_engine", cases, "--stored", way,
              "--seedbed", SEEDBED], capture_output=True, text=True, check=False,
@@ -67,7 +62,7 @@ class EngineResults(Case):
         self.assertIn("a, exit: the engine has None, and Seedbed 0", ran.stdout)
 
 
-class Reading(Case):
+class Reading(ComposeTest):
     def test_files_are_read_as_docker_reads_them(self):
         self.write("e.env", "A=1")
         self.write("f.env", "A=2\nLogging:Level=1")
@@ -83,7 +78,7 @@ class Reading(Case):
                          (["included"], {"A": "2", "Logging:Level": "1"}))
 
 
-class Life(Case):
+class Life(ComposeTest):
     def test_process_one_gets_orphans_and_only_the_signals_that_it_handles(self):
         self.write("main.py", """
             import os, signal, time
@@ -168,7 +163,7 @@ class Life(Case):
             self.run_project(code)
 
 
-class Files(Case):
+class Files(ComposeTest):
     def test_a_tmpfs_is_empty_at_each_start_and_the_mounts_below_it_stay(self):
         self.write("main.sh", """
             mkdir /run/lock && cat /run/settings || exit 0
@@ -304,7 +299,7 @@ class Files(Case):
         self.assertIn("a copied page", self.seedbed(FOUND, "replay", "a.bundle"))
 
 
-class SharedVolumes(Case):
+class SharedVolumes(ComposeTest):
     def write_pair(self, first, second, faults):
         self.write("a.sh", first)
         self.write("b.sh", second)

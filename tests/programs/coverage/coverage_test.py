@@ -1,20 +1,13 @@
-"""Code coverage of programs: docs/reference/coverage.md.
-
-    SEEDBED=build/release/bin/seedbed python3 tests/programs/coverage/coverage_test.py [SUITE]
-"""
+"""Code coverage of programs: docs/reference/coverage.md."""
 
 import json
-import os
 import pathlib
 import re
-import shutil
-import subprocess
-import tempfile
 import unittest
 
-SEEDBED = os.path.abspath(os.environ["SEEDBED"])
+from harness import REFUSED, SeedbedTest, require
+
 PROGRAMS = pathlib.Path(__file__).resolve().parent / "programs"
-REFUSED = 4
 GO_PROGRAM = """package main
 
 //go:noinline
@@ -36,24 +29,13 @@ int main(int count, char**) { return used(count, -count); }
 """
 
 
-class Case(unittest.TestCase):
-    def setUp(self):
-        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory())).resolve()
-
-    def call(self, *words):
-        if shutil.which(words[0]) is None:
-            self.skipTest(f"{words[0]} is not installed")
-        return subprocess.check_output(words, cwd=self.folder, text=True)
+class Case(SeedbedTest):
+    def tool(self, *words):
+        require(words[0])
+        return self.call(*words).stdout
 
     def compile(self, name, *flags):
-        self.call("gcc", "-g", "-pthread", "-o", name, PROGRAMS / f"{name}.c", *flags)
-
-    def seedbed(self, *words):
-        ran = subprocess.run([SEEDBED, *words], cwd=self.folder, capture_output=True, text=True,
-                             stdin=subprocess.DEVNULL, check=False)
-        if "need the supervisor" in ran.stderr:
-            self.skipTest(ran.stderr.strip())
-        return ran
+        self.tool("gcc", "-g", "-pthread", "-o", name, PROGRAMS / f"{name}.c", *flags)
 
     def serve(self, script):
         (self.folder / "s.textproto").write_text(
@@ -62,10 +44,8 @@ class Case(unittest.TestCase):
             "disk { lose_unsynced_percent: 100 }\n")
 
     def hunt(self, *words, seeds=1, store="none", scenario="s.textproto"):
-        ran = self.seedbed("hunt", scenario, "--seeds", str(seeds), "--store", store, "--json",
-                           *words)
-        self.assertTrue(ran.stdout.startswith("{"), ran.stderr)
-        self.report = json.loads(ran.stdout)
+        self.report = self.json_of("hunt", scenario, "--seeds", str(seeds), "--store", store,
+                                   *words)
         coverage = self.report.get("code_coverage", {"binaries": [], "notes": []})
         self.notes = "\n".join(coverage["notes"])
         return {pathlib.Path(binary["path"]).name: binary for binary in coverage["binaries"]}
@@ -87,8 +67,8 @@ class Case(unittest.TestCase):
 class Lines(Case):
     def test_lines_and_functions_agree_with_gcov(self):
         self.compile("branches", "--coverage")
-        self.call(self.folder / "branches")
-        (expected,) = json.loads(self.call("gcov", "-jt", *self.folder.glob("*.gcda")))["files"]
+        self.tool(self.folder / "branches")
+        (expected,) = json.loads(self.tool("gcov", "-jt", *self.folder.glob("*.gcda")))["files"]
         self.compile("branches")
         self.serve("./branches")
         self.hunt("--lcov", "out.info")
@@ -105,7 +85,7 @@ class Lines(Case):
 
     def test_a_stripped_go_program_has_lines(self):
         (self.folder / "main.go").write_text(GO_PROGRAM)
-        self.call("go", "build", "-ldflags=-s -w", "main.go")
+        self.tool("go", "build", "-ldflags=-s -w", "main.go")
         self.serve("./main")
         self.assertIn("main.unused", self.uncovered("--lcov", "out.info"))
         lines = self.lines(self.folder / "main.go")
@@ -116,7 +96,7 @@ class Lines(Case):
         (self.folder / "check.h").write_text(
             "inline int checked(int a) { if (a > 9) throw a; return a; }\n")
         (self.folder / "main.cc").write_text(CPP_PROGRAM)
-        self.call("g++", "-O2", "-g", "main.cc")
+        self.tool("g++", "-O2", "-g", "main.cc")
         self.serve("./a.out")
         self.hunt("--lcov", "out.info")
         record = self.record(self.folder / "main.cc")
@@ -133,8 +113,8 @@ class Lines(Case):
     def test_the_text_has_a_summary_and_the_functions_that_never_ran(self):
         self.compile("branches")
         self.serve("./branches")
-        text = self.seedbed("hunt", "s.textproto", "--seeds", "1", "--store", "none",
-                            "--uncovered").stdout
+        text = self.start("hunt", "s.textproto", "--seeds", "1", "--store", "none",
+                          "--uncovered").stdout
         self.assertRegex(text, r"code coverage\n  /.*/branches\n    lines +\d+ of \d+ \(\d+%\)")
         self.assertRegex(text, r"never ran  never_called at /.*/branches.c:8\n")
 
@@ -167,7 +147,7 @@ class Hunts(Case):
         self.hunt("--crash-points", "--fail-fast", "--coverage", "--record", "found")
         (reproducer,) = (self.folder / "found").iterdir()
         self.assertIn("after_disk_operation", reproducer.read_text())
-        self.assertIn("the same run, event by event", self.seedbed("replay", reproducer).stdout)
+        self.assertIn("the same run, event by event", self.start("replay", reproducer).stdout)
 
     def test_a_resumed_hunt_says_that_it_covers_only_new_runs(self):
         self.hunt(seeds=2, store="s.sqlite")
@@ -186,8 +166,8 @@ class Exec(Case):
 
     def test_a_run_and_a_hunt_write_lcov_and_leave_stdout_to_the_command(self):
         for option in ("--seed", "--seeds"):
-            ran = self.seedbed("exec", option, "3", "--lcov", "out.info", "--cover", "branches",
-                               "./branches")
+            ran = self.start("exec", option, "3", "--lcov", "out.info", "--cover", "branches",
+                             "./branches")
             self.assertEqual(ran.returncode, 0)
             self.assertEqual(set(ran.stdout.split()), {"zero", "two", "four"})
             self.assertIn("code coverage", ran.stderr)
@@ -197,8 +177,8 @@ class Exec(Case):
     def test_runs_are_the_same_with_coverage_and_without(self):
         for seed in range(1, 13):
             plain, covered = (
-                json.loads(self.seedbed("exec", f"--seed={seed}", "--json", *words,
-                                        "./branches").stdout)
+                json.loads(self.start("exec", f"--seed={seed}", "--json", *words,
+                                      "./branches").stdout)
                 for words in ([], ["--cover", "*"]))
             self.assertTrue(covered["code_coverage"]["binaries"])
             self.assertEqual(covered["run"], plain["run"], seed)
@@ -208,7 +188,7 @@ class Binaries(Case):
     def test_own_libraries_are_measured_and_the_system_only_on_request(self):
         self.compile("branches", "-shared", "-fPIC", "-Dmain=start", "-o", "libown.so")
         (self.folder / "main.c").write_text("int start(void); int main(void) { return start(); }")
-        self.call("gcc", "-o", "server", "main.c", "./libown.so")
+        self.tool("gcc", "-o", "server", "main.c", "./libown.so")
         (self.folder / "link").symlink_to("server")
         self.serve("./link")
         binaries = self.hunt("--coverage")
@@ -260,12 +240,12 @@ class Mistakes(Case):
             (["--coverage", "--detections", "2"], "--coverage and --detections do not go together"),
         ):
             with self.subTest(words):
-                ran = self.seedbed("hunt", "s.textproto", *words)
+                ran = self.start("hunt", "s.textproto", *words)
                 self.assertEqual((ran.returncode, ran.stdout), (REFUSED, ""))
                 self.assertIn(message, ran.stderr)
 
     def test_a_scenario_without_programs_is_refused(self):
-        ran = self.seedbed("hunt", "maelstrom/echo", "--lcov", "out.info")
+        ran = self.start("hunt", "maelstrom/echo", "--lcov", "out.info")
         self.assertEqual(ran.returncode, REFUSED)
         self.assertIn("maelstrom/echo runs no programs", ran.stderr)
 
@@ -282,7 +262,7 @@ class CallStacks(Case):
 
     def test_a_rare_stack_is_struck_before_a_common_one_is_repeated(self):
         self.assertEqual(self.counts("--fail-fast"), [5, 5, 6])
-        text = self.seedbed("hunt", "s.textproto", "--crash-points", "--fail-fast").stdout
+        text = self.start("hunt", "s.textproto", "--crash-points", "--fail-fast").stdout
         self.assertIn("its disk operation 14, on /data/checkpoint", text)
         self.assertIn("struck 5 of 6 distinct call stacks", text)
 

@@ -1,22 +1,17 @@
-"""The data directory of the protocol `servers`: docs/reference/data_directory.md.
-
-    SEEDBED=build/release/bin/seedbed \
-        python3 tests/programs/data_directory/data_directory_test.py [SUITE]
-"""
+"""The data directory of the protocol `servers`: docs/reference/data_directory.md."""
 
 import glob
 import json
-import os
 import pathlib
 import re
 import shutil
 import subprocess
-import tempfile
 import textwrap
 import unittest
 import unittest.mock
 
-SEEDBED = os.path.abspath(os.environ["SEEDBED"])
+from harness import SeedbedTest
+
 PROGRAMS = pathlib.Path(__file__).resolve().parent / "programs"
 SKIPPED = 77
 LOSE_ALL = "disk { lose_unsynced_percent: 100 }\n"
@@ -44,23 +39,7 @@ def one_fault(name, at_ms=2000, lasts_ms=100, more=""):
     )
 
 
-class Case(unittest.TestCase):
-    def setUp(self):
-        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
-
-    def seedbed(self, *words):
-        ran = subprocess.run([SEEDBED, *words], cwd=self.folder, capture_output=True, text=True,
-                             stdin=subprocess.DEVNULL, check=False)
-        if "need the supervisor" in ran.stderr:
-            self.skipTest(ran.stderr.strip())
-        return ran
-
-    def json_of(self, *words):
-        ran = self.seedbed(*words, "--json")
-        self.assertTrue(ran.stdout.startswith("{"), ran.stderr)
-        self.code, self.errors = ran.returncode, ran.stderr
-        return json.loads(ran.stdout)
-
+class Case(SeedbedTest):
     def compile(self, name):
         subprocess.run(["cc", "-w", "-D_GNU_SOURCE", "-o", self.folder / name,
                         PROGRAMS / f"{name}.c"], check=True)
@@ -77,12 +56,12 @@ class Case(unittest.TestCase):
         """Runs the scenario, and returns the lines that the programs of `node` print."""
         self.result = self.json_of(
             "run", "s.textproto", "--seed", str(seed), "--set", "options.show_stderr=true")
-        self.assertNotEqual(self.result["verdict"], "violation", self.errors + str(self.result))
+        self.assertNotEqual(self.result["verdict"], "violation", self.log + str(self.result))
         return self.printed_by(node)
 
     def printed_by(self, node):
         """Seedbed's own remarks in the log begin with a parenthesis."""
-        return re.findall(rf"(?m)^ *[\d.]+ {node} +([^( ].*)$", self.errors)
+        return re.findall(rf"(?m)^ *[\d.]+ {node} +([^( ].*)$", self.log)
 
     def outputs(self, seeds):
         return {" | ".join(self.output(seed)) for seed in range(1, seeds + 1)}
@@ -193,8 +172,8 @@ class Syncs(Store):
         for method in ("nothing", "mmap_async", "replace_without_directory_sync"):
             self.store(method, LOSE_ALL + "faults { end_ms: 3000 dose { fault: 'kill' slots: 4 "
                        "at_disk_operation_percent: 70 max_disk_operation: 20 } }")
-            ran = self.seedbed("hunt", "s.textproto", "--seeds", "10", "--store", "none",
-                               "--workers", "1")
+            ran = self.start("hunt", "s.textproto", "--seeds", "10", "--store", "none",
+                             "--workers", "1")
             self.assertEqual(ran.returncode, 0, ran.stdout + ran.stderr)
 
 
@@ -202,7 +181,7 @@ class DirectIo(Store):
     verdicts = Syncs.verdicts
 
     def exec(self, *words):
-        return self.seedbed("exec", "--workers", "1", *words)
+        return self.start("exec", "--workers", "1", *words)
 
     def test_a_program_that_awaits_its_write_and_its_sync_passes(self):
         for method in "direct_sync", "direct_dsync":
@@ -217,8 +196,8 @@ class DirectIo(Store):
     def test_a_kill_loses_no_pending_write(self):
         self.store("direct_early_answer", "faults { end_ms: 3000 dose { fault: 'kill' slots: 4 "
                    "at_disk_operation_percent: 100 max_disk_operation: 12 } }")
-        ran = self.seedbed("hunt", "s.textproto", "--seeds", "10", "--store", "none",
-                           "--workers", "1")
+        ran = self.start("hunt", "s.textproto", "--seeds", "10", "--store", "none",
+                         "--workers", "1")
         self.assertEqual(ran.returncode, 0, ran.stdout + ran.stderr)
 
     def test_requests_behave_as_in_linux_and_complete_in_the_order_of_the_seed(self):
@@ -243,7 +222,7 @@ class DirectIo(Store):
         self.assertEqual({self.exec("--seed", str(seed), *command).returncode
                           for seed in range(1, 13)}, {0, 1})
         self.assertEqual(self.exec("--seeds", "12", "--record", "a.repro", *command).returncode, 1)
-        ran = self.seedbed("replay", "a.repro")
+        ran = self.start("replay", "a.repro")
         self.assertIn("reused too early", ran.stdout + ran.stderr)
 
 
@@ -368,7 +347,7 @@ class Crashes(Case):
                 print([os.path.getsize(name) >> 20 for name in sorted(os.listdir())],
                       pread(create("sparse"), 9, (1 << 40) - 1))""", one_fault("crash"))
         self.assertEqual(self.output(), [r"[16, 1048576, 2000] b'\x00end'"])
-        self.seedbed("run", "s.textproto", "--seed", "1", "--trace", "t", "--keep-files", "kept")
+        self.start("run", "s.textproto", "--seed", "1", "--trace", "t", "--keep-files", "kept")
         self.assertLess((self.folder / "t").stat().st_size, 20_000)
         with open(self.folder / "kept/n1/_root/data/wal", "rb") as wal:
             self.assertEqual(wal.read(5), b"head\0")
@@ -484,7 +463,7 @@ class Faults(Case):
               {(self.folder / "s.textproto").read_text()} options {{ show_stderr: true }}
               faults {{ end_ms: 5000 bounds {{ disks_lost: 1 }} }}
             }}""")
-        self.errors = self.seedbed("replay", "r.repro").stderr
+        self.start("replay", "r.repro")
         return self.printed_by("n1")[-1]
 
 
@@ -506,7 +485,7 @@ class Images(Case):
         (self.folder / "make.sh").write_text("sleep 100; echo made >/data/file\n")
         self.scenario("cat /data/file", self.image("sh make.sh") + "faults { end_ms: 1000 }")
         self.assertEqual(self.output(), ["made"])
-        self.assertLess(float(self.errors.split()[0]), 1)
+        self.assertLess(float(self.log.split()[0]), 1)
 
     def test_a_command_that_fails_is_named_with_its_output(self):
         self.scenario("true", self.image("sh -c 'echo no room >&2; exit 3'"))
@@ -519,7 +498,7 @@ class Images(Case):
                                  (self.image("ls {nothing}"), "options.data.image"),
                                  ("options { data { capacity_mib: 0 } }", "choose 1 to")):
             self.scenario("true", options)
-            ran = self.seedbed("run", "s.textproto")
+            ran = self.start("run", "s.textproto")
             self.assertEqual(ran.returncode, 4)
             self.assertIn(message, ran.stderr)
 
@@ -539,12 +518,12 @@ class CrashPoints(Store):
 
     def test_a_finding_names_its_operation_and_has_a_reproducer(self):
         self.store("replace_without_directory_sync", LOSE_ALL + "faults { end_ms: 1000 }")
-        ran = self.seedbed("hunt", "s.textproto", "--crash-points", "--record", "found")
+        ran = self.start("hunt", "s.textproto", "--crash-points", "--record", "found")
         self.assertEqual(ran.returncode, 1)
         self.assertIn("a crash of n1 at its disk operation 7, on /data/db/new", ran.stdout)
         (reproducer,) = (self.folder / "found").iterdir()
         self.assertIn("after_disk_operation: 7", reproducer.read_text())
-        self.assertIn("the same run, event by event", self.seedbed("replay", reproducer).stdout)
+        self.assertIn("the same run, event by event", self.start("replay", reproducer).stdout)
 
     def test_a_hunt_without_any_point_is_inconclusive(self):
         self.store("replace", "faults { end_ms: 1000 bounds { servers_down: 0 } }")
@@ -559,13 +538,13 @@ class CrashPoints(Store):
 
     def test_options_of_other_hunts_are_refused(self):
         self.store("replace")
-        ran = self.seedbed("hunt", "s.textproto", "--crash-points", "--time", "1s")
+        ran = self.start("hunt", "s.textproto", "--crash-points", "--time", "1s")
         self.assertEqual(ran.returncode, 4)
         self.assertIn("--crash-points and --time do not go together", ran.stderr)
 
 
 class Ready(Case):
-    def require(self, program, module, packages):
+    def require_packages(self, program, module, packages):
         imports = subprocess.run(["/usr/bin/python3", "-c", f"import {module}"], check=False,
                                  capture_output=True).returncode == 0
         if not imports or not (shutil.which(program) or glob.glob(f"/usr/lib/*/15/bin/{program}")):
@@ -590,7 +569,7 @@ class Ready(Case):
 class Sqlite(Ready):
     def setUp(self):
         super().setUp()
-        self.require("sh", "sqlite3", "python3")
+        self.require_packages("sh", "sqlite3", "python3")
 
     def test_safe_settings_pass(self):
         self.expect_safe("sqlite_extra", 4)
@@ -605,11 +584,8 @@ class Sqlite(Ready):
 class Redis(Ready):
     def setUp(self):
         super().setUp()
-        self.require("redis-check-rdb", "redis", "redis-tools and python3-redis")
-        # Debian's package redis-server only adds this link, and a service that it starts.
-        (self.folder / "redis-server").symlink_to(shutil.which("redis-check-rdb"))
-        self.enterContext(unittest.mock.patch.dict(
-            os.environ, PATH=f"{os.environ['PATH']}:{self.folder}"))
+        self.require_packages("redis-check-rdb", "redis", "redis-tools and python3-redis")
+        self.require_redis()
 
     def test_always_passes(self):
         self.expect_safe("redis_always", 3)
@@ -621,7 +597,7 @@ class Redis(Ready):
 
 class Postgres(Ready):
     def test_it_passes_and_repeats(self):
-        self.require("initdb", "psycopg2", "postgresql-15 and python3-psycopg2")
+        self.require_packages("initdb", "psycopg2", "postgresql-15 and python3-psycopg2")
         self.expect_safe("postgres", 2)
 
 

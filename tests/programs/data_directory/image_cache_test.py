@@ -1,15 +1,8 @@
-"""The cache of prepared data directories: docs/reference/data_directory.md.
-
-    SEEDBED=build/release/bin/seedbed \
-        python3 tests/programs/data_directory/image_cache_test.py [SUITE]
-"""
+"""The cache of prepared data directories: docs/reference/data_directory.md."""
 
 import os
-import tempfile
 import time
 import unittest
-from pathlib import Path
-from unittest import mock
 
 from data_directory_test import Case
 
@@ -23,15 +16,15 @@ SHOW = "cd /data; cat text; ls -lRi --full-time; cksum hard sparse; sleep 99"
 class ImageCache(Case):
     def setUp(self):
         super().setUp()
-        self.cache = Path(self.enterContext(tempfile.TemporaryDirectory()))
-        self.enterContext(mock.patch.dict(os.environ, XDG_CACHE_HOME=str(self.cache)))
+        self.cache = self.temporary_folder()
+        self.variables["XDG_CACHE_HOME"] = str(self.cache)
         (self.folder / "folder").mkdir()
         for name, text in ("make.sh", MAKE), ("show.sh", SHOW), ("input", "first\n"):
-            self.write(name, text)
+            self.write_aged(name, text)
         self.scenario("sh show.sh", """faults { end_ms: 1000 }
             options { data { image { role: "s" command: "sh make.sh" } } }""")
 
-    def write(self, name, text):
+    def write_aged(self, name, text):
         """Returns when the file is old enough for the cache to trust its times."""
         (self.folder / name).write_text(text)
         while time.time() < (self.folder / name).stat().st_ctime + 0.05:
@@ -54,13 +47,13 @@ class ImageCache(Case):
     def test_each_input_that_changes_makes_a_new_image(self):
         self.assertEqual(self.output()[0], "first")
         times = (self.folder / "input").stat()
-        self.write("input", "other\n")
+        self.write_aged("input", "other\n")
         os.utime(self.folder / "input", ns=(times.st_atime_ns, times.st_mtime_ns))
         self.assertEqual(self.output()[0], "other")
         for name, line in ("input", "third"), ("folder/entry", "entry"), ("absent", "present"):
-            self.write(name, line + "\n")
+            self.write_aged(name, line + "\n")
             self.assertIn(line, self.output())
-        os.environ["FLAVOUR"] = "lemon"
+        self.variables["FLAVOUR"] = "lemon"
         self.assertIn("lemon", self.output())
 
     def test_a_damaged_or_unusable_cache_changes_no_run(self):

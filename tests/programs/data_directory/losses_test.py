@@ -1,18 +1,15 @@
 """What each file system loses, and how it fills up: docs/reference/data_directory.md.
 
-    SEEDBED=build/release/bin/seedbed python3 tests/programs/data_directory/losses_test.py [SUITE]
-
 With SEEDBED_FULL=1, GroupCommit tries 500 seeds, and RealImages runs if it may mount.
 """
 
-import os
 import shutil
 import subprocess
 import unittest
 
 from data_directory_test import LOSE_ALL, PROGRAMS, Case, one_fault
+from harness import IS_FULL_SUITE
 
-FULL = os.environ.get("SEEDBED_FULL") == "1"
 POWER = f"/usr/bin/python3 -S {PROGRAMS / 'power.py'}"
 CALM = "faults { end_ms: 1000 }"
 SYSTEMS = ("", "ext4", "xfs", "posix")
@@ -52,7 +49,7 @@ class GroupCommit(Case):
         self.assertIn("violation", self.verdicts("wrong", 10))
 
     def test_counting_before_the_sync_passes(self):
-        seeds = 500 if FULL else 10
+        seeds = 500 if IS_FULL_SUITE else 10
         self.assertEqual(self.verdicts("right", seeds), {"pass": seeds})
 
     def test_synchronous_writes_that_share_a_position_do_not_overlap(self):
@@ -123,7 +120,7 @@ class FileSystems(Power):
                          *[lambda: pwrite(file(), b"x" * draw(5000), draw(20000))] * 2]
                 for _ in range(150): attempt(calls[draw(len(calls))])
                 time.sleep(0.1), print("done")""", on(system) + one_fault("crash"))
-            for seed in range(1, 11 if FULL else 2):
+            for seed in range(1, 11 if IS_FULL_SUITE else 2):
                 self.assertEqual("".join(self.output(seed)), "done" * 4)
 
 
@@ -258,7 +255,7 @@ class Eviction(Case):
 
     def test_more_than_a_hundred_percent_are_refused(self):
         self.scenario("true", "options { data { evict_percent: 101 } }")
-        self.assertIn("choose 0 to 100", self.seedbed("run", "s.textproto").stderr)
+        self.assertIn("choose 0 to 100", self.start("run", "s.textproto").stderr)
 
 
 class Panics(Case):
@@ -295,7 +292,7 @@ class Reports(Case):
             fsync(create("new")), os.rename("new", "db"), write(log, b"abc"), write(log, b"de")
             for name in range(50): create(str(name))""", LOSE_ALL + one_fault("crash"))
         for words in (("run", "s.textproto", "--seed", "1", "--trace", "t"), ("check", "t")):
-            report = " ".join(self.seedbed(*words, "--details").stdout.split())
+            report = " ".join(self.start(*words, "--details").stdout.split())
             for line in ("power cut lost the new name /data/new; ext4 would keep that: try --set "
                          "options.data.file_system=ext4",
                          "power cut lost the rename of /data/new to /data/db; ext4 could lose",
@@ -304,7 +301,7 @@ class Reports(Case):
                 self.assertIn(line, report)
 
 
-@unittest.skipUnless(FULL, "needs SEEDBED_FULL=1")
+@unittest.skipUnless(IS_FULL_SUITE, "needs SEEDBED_FULL=1")
 class RealImages(Power):
     def mounted(self, image, command):
         script = f"mount -o loop {image} m && {command} && umount m"

@@ -1,22 +1,17 @@
-"""Programs print the same natively and under the supervisor.
-
-    SEEDBED=build/release/bin/seedbed \
-        python3 tests/programs/differential/differential_test.py [SUITE]
-"""
+"""Programs print the same natively and under the supervisor."""
 
 import os
 import pathlib
 import re
 import shutil
 import subprocess
-import tempfile
 import textwrap
 import unittest
 
-SEEDBED = os.path.abspath(os.environ["SEEDBED"])
+from harness import IS_FULL_SUITE, PYTHON, SeedbedTest
+
 HERE = pathlib.Path(__file__).resolve().parent
-PYTHON = "/usr/bin/python3 -S"
-SEEDS = 300 if os.environ.get("SEEDBED_FULL") else 20
+SEEDS = 300 if IS_FULL_SUITE else 20
 NOBODY = {"user": 65534, "group": 65534, "extra_groups": []} if os.geteuid() == 0 else {}
 
 
@@ -27,20 +22,16 @@ def lines_by_case(output):
     return cases
 
 
-class Case(unittest.TestCase):
+class Case(SeedbedTest):
     def setUp(self):
-        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        super().setUp()
         self.folder.chmod(0o777)
 
     def simulate(self, command, count=1, options=""):
         (self.folder / "s.textproto").write_text(
             f'protocol: "servers" role {{ name: "s" count: {count} command: "{command}" }}\n'
             f"options {{ show_stderr: true {options} }} limits {{ settle_ms: 600000 }}")
-        ran = subprocess.run([SEEDBED, "run", "s.textproto", "--seed", "1", "--twice"],
-                             cwd=self.folder, capture_output=True, text=True,
-                             stdin=subprocess.DEVNULL, check=False)
-        if "need the supervisor" in ran.stderr:
-            self.skipTest(ran.stderr.strip())
+        ran = self.start("run s.textproto --seed 1 --twice")
         for expected in ("exited with status 0", "run twice   the same"):
             self.assertTrue(expected in ran.stderr + ran.stdout, ran.stderr[-900:] + ran.stdout)
         self.report = ran.stdout

@@ -1,28 +1,21 @@
-"""What the commands do with example requests.
-
-    SEEDBED=build/release/bin/seedbed python3 tests/programs/examples/commands_test.py [SUITE]
-"""
+"""What the commands do with example requests."""
 
 import json
 import pathlib
 import shutil
-import sys
 import unittest
 from xml.etree import ElementTree
 
-sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1] / "compose"))
+from compose_harness import ComposeTest
+from harness import FOUND, INCOMPLETE, INCONCLUSIVE, INTERNAL_ERROR, PASS, PYTHON, REFUSED
 
-from compose_test import FOUND, INCONCLUSIVE, PASS, REFUSED, Case
-
-INTERNAL_ERROR, INCOMPLETE = 3, 7
-PYTHON = "/usr/bin/python3 -S"
 READS = ["GET /tickets", "GET /vouchers"]
 TICKETS = ["POST /tickets", *READS]
 BOTH = ["POST /vouchers", *TICKETS]
 ONE_KILL = {"end_ms": 1000, "dose": {"fault": "kill", "role": "kiosk", "odds_percent": 100}}
 
 
-class Kiosk(Case):
+class Kiosk(ComposeTest):
     def declare(self, requests, more=None, **environment):
         shutil.copy(pathlib.Path(__file__).with_name("kiosk.py"), self.folder)
         self.write("requests.http", "\n###\n".join(
@@ -125,7 +118,7 @@ class Hunts(Kiosk):
         self.declare(TICKETS)
         self.assertIn("SKIPPED", self.hunt(PASS, "--shard", "2/2", "--store", "2.sqlite"))
         self.assertIn("no store has the search",
-                      " ".join(self.seedbed(INCOMPLETE, "merge", "2.sqlite").split()))
+                      self.one_line(INCOMPLETE, "merge", "2.sqlite"))
         self.hunt(FOUND, "--shard", "1/2", "--store", "1.sqlite")
         merged = self.seedbed(FOUND, "merge", "1.sqlite", "2.sqlite", "--record", "kept", "--json")
         self.assertEqual(([one["check"] for one in merged["groups"]], merged["missing"]),

@@ -1,7 +1,4 @@
-"""The rows of databases in the outcome of a trial.
-
-    SEEDBED=build/release/bin/seedbed python3 tests/programs/examples/databases_test.py [SUITE]
-"""
+"""The rows of databases in the outcome of a trial."""
 
 import glob
 import json
@@ -10,7 +7,8 @@ import re
 import shutil
 import unittest
 
-from commands_test import PASS, Case
+from compose_harness import ComposeTest
+from harness import PASS
 
 CONSOLE = "/usr/bin/python3 -S console.py"
 
@@ -20,7 +18,7 @@ def request(script, target="/"):
             "body": script}
 
 
-class Database(Case):
+class Database(ComposeTest):
     def setUp(self):
         super().setUp()
         shutil.copy(pathlib.Path(__file__).with_name("console.py"), self.folder)
@@ -178,7 +176,7 @@ class Redis(Database):
         self.assertEqual(self.changes_in("shop.textproto"), ['+ db.a key="a" value="1"'])
 
 
-class Sqlite(Case):
+class Sqlite(ComposeTest):
     changes_in = Database.changes_in
 
     def changes(self, path, before, tested):

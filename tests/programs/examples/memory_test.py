@@ -1,24 +1,19 @@
-"""Example requests to a service that keeps its state in memory or in SQLite.
-
-    SEEDBED=build/release/bin/seedbed python3 tests/programs/examples/memory_test.py [SUITE]
-"""
+"""Example requests to a service that keeps its state in memory or in SQLite."""
 
 import json
 import pathlib
 import shutil
 import subprocess
-import sys
 import unittest
 
-sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1] / "compose"))
-
-from compose_test import FOUND, PASS, Case
+from compose_harness import ComposeTest
+from harness import FOUND, PASS
 
 PROGRAMS = pathlib.Path(__file__).resolve().parents[1] / "servers/programs/stock"
 PYTHON = "/usr/bin/python3 -S stock.py"
 
 
-class Stock(Case):
+class Stock(ComposeTest):
     def setUp(self):
         super().setUp()
         shutil.copytree(PROGRAMS, self.folder, dirs_exist_ok=True)
@@ -29,8 +24,8 @@ class Stock(Case):
         self.write("compose.yaml", json.dumps({
             "services": {"shop": {"x-seedbed": {"command": command}, "expose": [8000]}},
             "x-seedbed": {"requests": "requests.http"}}))
-        return " ".join(self.seedbed(code, "hunt", "compose.yaml", "--workers", "1",
-                                     "--store", "none", "--fail-fast").split())
+        return self.one_line(code, "hunt", "compose.yaml", "--workers", "1",
+                             "--store", "none", "--fail-fast")
 
 
 class Python(Stock):

@@ -1,14 +1,12 @@
-"""What the search among example requests finds, and what it lets pass.
-
-    SEEDBED=build/release/bin/seedbed python3 tests/programs/examples/search_test.py [SUITE]
-"""
+"""What the search among example requests finds, and what it lets pass."""
 
 import json
 import pathlib
 import shutil
 import unittest
 
-from commands_test import FOUND, PASS, PYTHON, Case
+from compose_harness import ComposeTest
+from harness import FOUND, PASS, PYTHON, require_postgres
 
 HERE = pathlib.Path(__file__).parent
 # The id is that of another installation, as in a README.
@@ -21,7 +19,7 @@ curl localhost:8000/shows/1b9d6bcd-bbfd-4b2d-9b5d-ab8dfbbd4bed
 """
 
 
-class Search(Case):
+class Search(ComposeTest):
     def hunt(self, code, *words):
         report = self.seedbed(code, "hunt", "compose.yaml", "--store", "none", *words)
         return report if "--json" in words else " ".join(report.split())
@@ -82,7 +80,7 @@ class Stock(Search):
 class Shop(Search):
     def setUp(self):
         super().setUp()
-        self.require_postgres()
+        require_postgres()
         self.require_redis()
         shutil.copytree(HERE / "shop", self.folder, dirs_exist_ok=True)
 

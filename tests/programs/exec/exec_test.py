@@ -1,4 +1,4 @@
-"""Tests of `seedbed exec`. SEEDBED names the program, and the arguments name the suites."""
+"""Tests of `seedbed exec`."""
 
 import json
 import os
@@ -6,41 +6,30 @@ import pathlib
 import shutil
 import subprocess
 import sys
-import tempfile
 import unittest
 
-SEEDBED = os.environ["SEEDBED"]
+from harness import SEEDBED, SeedbedTest
+
 HERE = pathlib.Path(__file__).resolve().parent
 RUNNER = [SEEDBED, "exec", "--workers", "2", "--seeds", "3", "--"]
 DICE = ["bash", "-c", 'n=$((RANDOM % 4)); echo "{threw} $n"; [ $n != 0 ]']
 
 
-class Case(unittest.TestCase):
-    def setUp(self):
-        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
-        self.temporary = self.enterContext(tempfile.TemporaryDirectory())
-        self.environment = {**os.environ, "TMPDIR": self.temporary}
+class Case(SeedbedTest):
+    process_options = {"errors": "surrogateescape"}
 
-    def call(self, *words, code=0, **options):
-        defaults = {"stdout": subprocess.PIPE, "stderr": subprocess.PIPE}
-        if "input" not in options:
-            defaults["stdin"] = subprocess.DEVNULL
-        done = subprocess.run(
-            words, cwd=self.folder, env=self.environment, errors="surrogateescape", timeout=800,
-            **defaults | options,
-        )
-        if code is not None:
-            self.assertEqual(done.returncode, code, f"{done.stdout}\n{done.stderr}"[-5000:])
-        return done
+    def setUp(self):
+        super().setUp()
+        self.temporary = self.variables["TMPDIR"] = str(self.temporary_folder())
+
+    def call(self, *command, **options):
+        return super().call(*command, timeout=800, **options)
 
     def exec(self, *words, **options):
         return self.call(SEEDBED, "exec", "--workers", "2", *words, **options)
 
     def report(self, *words, **options):
         return json.loads(self.exec("--json", *words, **options).stdout)
-
-    def write(self, name, text):
-        (self.folder / name).write_text(text)
 
     def build_locks(self):
         self.call("cc", "-g", "-pthread", "-o", "locks", HERE / "locks.c")
@@ -135,7 +124,7 @@ print(sent)""")
         self.assertEqual(self.exec(sys.executable, "-Sc", script).stdout, "0o140600\n")
 
     def test_the_variables_of_google_test_reach_the_command(self):
-        self.environment["GTEST_FILTER"] = "{a}.*"
+        self.variables["GTEST_FILTER"] = "{a}.*"
         self.assertEqual(self.exec("printenv", "GTEST_FILTER").stdout, "{a}.*\n")
 
     def test_the_hidden_data_directory_is_mentioned(self):
@@ -293,7 +282,7 @@ class Cargo(Case):
     def test_exec_is_a_runner(self):
         self.write("Cargo.toml", '[package]\nname = "a"\nversion = "0.1.0"\n[lib]\npath = "a.rs"')
         self.write("a.rs", "#[test] fn good() {} #[test] fn bad() { panic!() }")
-        self.environment["CARGO_TARGET_X86_64_UNKNOWN_LINUX_GNU_RUNNER"] = " ".join(RUNNER)
+        self.variables["CARGO_TARGET_X86_64_UNKNOWN_LINUX_GNU_RUNNER"] = " ".join(RUNNER)
         cargo = ["cargo", "test", "--offline", "--lib"]
         self.assertEqual(self.call(*cargo, "good").stdout.count("1 passed"), 1)
         self.assertIn("seed 1 fails", self.call(*cargo, code=1).stderr)

@@ -1,4 +1,4 @@
-"""Lines and races in Python and Java. SEEDBED names the program; the arguments name the suites."""
+"""Lines and races in Python and Java."""
 
 import glob
 import os

@@ -1,10 +1,11 @@
-"""Tests of `regress` and `test` with the reproducers of `exec`. The arguments name the suites."""
+"""Tests of `regress` and `test` with the reproducers of `exec`."""
 
 import json
 import shutil
 import unittest
 
-from exec_test import SEEDBED, Case
+from exec_test import Case
+from harness import SEEDBED
 
 KEPT = "seedbed_reproducers"
 # A lost update, in a test that also gives its workers only 50 ms.
@@ -104,9 +105,9 @@ func TestCoinToss(t *testing.T) {{}}""")
 @unittest.skipUnless(shutil.which("pytest"), "needs pytest")
 class PytestRelapses(RelapseCase):
     def test_a_module_counts_although_only_its_bytecode_was_read(self):
-        self.environment.pop("PYTHONDONTWRITEBYTECODE", None)
-        self.environment |= {"PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1",
-                             "PYTHONPYCACHEPREFIX": self.temporary + "/bytecode"}
+        self.variables.pop("PYTHONDONTWRITEBYTECODE", None)
+        self.variables |= {"PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1",
+                           "PYTHONPYCACHEPREFIX": self.temporary + "/bytecode"}
         self.write("shop.py", "PRICE = 1\n")
         self.write("test_shop.py", "import shop\ndef test_price(): assert shop.PRICE == 20\n")
         self.call("pytest", code=1)

@@ -1,11 +1,11 @@
-"""Tests of the runners whose plugins report to `exec --suite`. The arguments name the suites."""
+"""Tests of the runners whose plugins report to `exec --suite`."""
 
 import shutil
 import subprocess
 import sys
 import unittest
 
-from exec_test import SEEDBED
+from harness import SEEDBED
 from suite_test import SuiteCase
 
 
@@ -13,7 +13,7 @@ from suite_test import SuiteCase
 class PytestSuite(SuiteCase):
     def setUp(self):
         super().setUp()
-        self.environment["PYTEST_DISABLE_PLUGIN_AUTOLOAD"] = "1"
+        self.variables["PYTEST_DISABLE_PLUGIN_AUTOLOAD"] = "1"
 
     def test_the_arguments_and_the_configuration_keep_their_meaning(self):
         self.write("pytest.ini", "[pytest]\naddopts = test_a.py test_absent.py\n")
@@ -34,7 +34,7 @@ def test_exits(): os._exit(0)
              "(all tests)": "skipped", "test_exits": "inconclusive"})
 
     def test_the_tests_of_a_seed_share_one_start_but_not_their_effects(self):
-        self.environment.pop("PYTHONHASHSEED", None)
+        self.variables.pop("PYTHONHASHSEED", None)
         self.write("test_a.py", """import os, pytest, random
 seen = []
 @pytest.mark.parametrize('x', [random.random() for _ in range(2)])

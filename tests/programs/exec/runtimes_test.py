@@ -1,10 +1,11 @@
-"""How runtimes are recognised. SEEDBED names the program, and the arguments name the suites."""
+"""How runtimes are recognised."""
 
 import json
 import shutil
 import unittest
 
-from exec_test import HERE, SEEDBED, Case
+from exec_test import HERE, Case
+from harness import SEEDBED
 
 SCENARIO = """protocol: "servers" role {{ name: "server" command: "{}" }}
     options {{ check_health: true {} }} faults {{ end_ms: 2000 }}"""
@@ -34,12 +35,12 @@ class Variables(Case):
     def test_only_the_exact_variables_of_the_session_are_removed(self):
         kept = ["TERMINATION_GRACE", "TERMS_URL", "SSH_PORT", "COLUMNS", "DBUS_NAME", "TMUX_DIR"]
         removed = ["TERM", "TERM_PROGRAM", "SSH_TTY", "TMUX", "SUDO_USER", "XDG_SESSION_ID"]
-        self.environment |= dict.fromkeys(kept + removed, "5")
+        self.variables |= dict.fromkeys(kept + removed, "5")
         lines = self.exec("printenv").stdout.splitlines()
         self.assertEqual([name for name in kept + removed if f"{name}=5" in lines], kept)
 
     def test_the_defaults_of_all_runtimes_yield_to_the_user(self):
-        self.environment = {"PATH": "/usr/bin:/bin", "PYTHONHASHSEED": "7"}
+        self.variables = {"PATH": "/usr/bin:/bin", "PYTHONHASHSEED": "7"}
         lines = self.exec("--set", "options.supervision.stall_percent=0", "printenv").stdout.split()
         self.assertEqual(
             [line for line in lines if not line.startswith(("SEEDBED", "ANTI", "PWD", "PATH"))],
@@ -109,7 +110,7 @@ class NodeJs(WithServer):
     def setUp(self):
         super().setUp()
         shutil.copy(self.call("node", "-p", "process.execPath").stdout.strip(), self.folder / "app")
-        self.environment["UV_USE_IO_URING"] = "1"
+        self.variables["UV_USE_IO_URING"] = "1"
 
     def test_its_probe_of_io_uring_excuses_only_a_failure_that_names_the_error(self):
         self.write("a", "throw new TypeError('no leader')")

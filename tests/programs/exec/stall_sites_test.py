@@ -1,14 +1,11 @@
-"""Tests of what stall sites cost, and of where and when there are none.
-
-SEEDBED names the program, and the arguments name the suites.
-"""
+"""Tests of what stall sites cost, and of where and when there are none."""
 
 import json
-import os
 import shutil
 import unittest
 
-from exec_test import HERE, SEEDBED, Case
+from exec_test import HERE, Case
+from harness import IS_FULL_SUITE, SEEDBED
 from stalls_test import WithProgram, option
 
 
@@ -39,7 +36,7 @@ class Scenarios(WithProgram):
     def stalls(self, *words):
         """The events of the stalls in a run, or in three runs of the full suite."""
         events = []
-        for seed in "123" if os.environ.get("SEEDBED_FULL") else "1":
+        for seed in "123" if IS_FULL_SUITE else "1":
             # Nothing judges these runs, so they are inconclusive.
             self.call(SEEDBED, "run", "a.textproto", "--seed", seed, "--trace", "a.seedtrace",
                       *words, code=2)

@@ -1,10 +1,11 @@
-"""Tests of stalls and spin loops. SEEDBED names the program, and the arguments name the suites."""
+"""Tests of stalls and spin loops."""
 
 import json
 import shutil
 import unittest
 
-from exec_test import HERE, SEEDBED, Case
+from exec_test import HERE, Case
+from harness import SEEDBED
 
 
 def option(name, value):
@@ -187,7 +188,7 @@ func main() {
     go add(done)
     if <-done && <-done && count.Load() != 20 { os.Exit(1) }
 }""")
-        self.environment.pop("GOMAXPROCS", None)
+        self.variables.pop("GOMAXPROCS", None)
         self.call("go", "build", "-ldflags=-s", "a.go")
         stalls = self.report("--seeds", "300", "./a", code=1)["run"]["stalls"]
         self.assertIn("main.add at a.go:7", "\n".join(stalls))
@@ -195,7 +196,7 @@ func main() {
     def build_test(self, text, *flags):
         self.write("go.mod", "module example.com/a\n")
         self.write("a_test.go", text)
-        self.environment.pop("GOMAXPROCS", None)
+        self.variables.pop("GOMAXPROCS", None)
         self.call("go", "test", "-c", "-vet=off", "-o", "t", *flags)
 
     def test_a_goroutine_of_the_runner_can_outlive_its_subtest(self):

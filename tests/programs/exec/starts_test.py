@@ -1,11 +1,12 @@
-"""The shared starts of `exec`. SEEDBED names the program, and the arguments name the suites."""
+"""The shared starts of `exec`."""
 
 import json
 import resource
 import shutil
 import unittest
 
-from exec_test import HERE, SEEDBED, Case
+from exec_test import HERE, Case
+from harness import SEEDBED
 
 LONG, SHORT = "1600", "10"
 SHARED = "The seeds of a group run alike"

@@ -1,15 +1,15 @@
-"""Tests of `exec --suite`, and of the kinds of failure. The arguments name the suites."""
+"""Tests of `exec --suite`, and of the kinds of failure."""
 
 import json
 import os
 import shutil
 import signal
-import subprocess
 import time
 import unittest
 from xml.etree import ElementTree
 
-from exec_test import HERE, SEEDBED, Case
+from exec_test import HERE, Case
+from harness import SEEDBED
 
 NO_STALLS = ["--set", "options.supervision.stall_percent=0"]
 
@@ -143,9 +143,7 @@ class Suites(SuiteCase):
 
     def test_an_interrupt_leaves_a_report(self):
         command = self.runner(a="echo >>seen")
-        process = subprocess.Popen(
-            [SEEDBED, "exec", "--workers", "1", "--time", "9m", "--shared-path", "seen", "--json",
-             *command], cwd=self.folder, env=self.environment, stdout=subprocess.PIPE)
+        process = self.spawn("exec --workers 1 --time 9m --shared-path seen --json", *command)
         self.addCleanup(process.kill)
         seen = self.folder / "seen"
         while process.poll() is None and not (seen.exists() and seen.stat().st_size > 1):
@@ -174,7 +172,7 @@ class Suites(SuiteCase):
 class GoSuite(SuiteCase):
     def setUp(self):
         super().setUp()
-        self.environment.pop("GOMAXPROCS", None)
+        self.variables.pop("GOMAXPROCS", None)
         self.write("go.mod", "module shop\ngo 1.19\n")
 
     def test_one_command_ranks_a_race_above_a_tight_timeout(self):

@@ -1,4 +1,4 @@
-"""Tests of suites whose tests disturb or need each other. The arguments name the suites."""
+"""Tests of suites whose tests disturb or need each other."""
 
 import json
 import os
@@ -6,7 +6,7 @@ import shutil
 import subprocess
 import unittest
 
-from exec_test import SEEDBED
+from harness import SEEDBED
 from suite_test import SuiteCase
 
 NAMES = """package shop
@@ -52,7 +52,7 @@ class GoTogether(TogetherCase):
 
     def setUp(self):
         super().setUp()
-        self.environment.pop("GOMAXPROCS", None)
+        self.variables.pop("GOMAXPROCS", None)
         self.write("go.mod", "module shop\ngo 1.19\n")
 
     def test_a_shuffle_shows_the_test_that_leaves_something_behind(self):
@@ -125,7 +125,7 @@ func TestExits(t *testing.T) { if names["ada"] { os.Exit(3) } }""")
 class PytestTogether(TogetherCase):
     def setUp(self):
         super().setUp()
-        self.environment["PYTEST_DISABLE_PLUGIN_AUTOLOAD"] = "1"
+        self.variables["PYTEST_DISABLE_PLUGIN_AUTOLOAD"] = "1"
 
     def test_one_suite_has_a_victim_and_a_test_that_builds_on_another(self):
         self.write("test_a.py", """import os, pytest
@@ -258,7 +258,7 @@ class NodeTogether(TogetherCase):
         self.write("package.json", '{"scripts": {"test": "node --test"}}')
         self.write("a.test.js", """const { describe, it } = require("node:test");
             const assert = require("node:assert");""" + self.BODY)
-        self.environment["YARN_ENABLE_IMMUTABLE_INSTALLS"] = "false"  # the default in CI
+        self.variables["YARN_ENABLE_IMMUTABLE_INSTALLS"] = "false"  # the default in CI
         self.call("yarn", "install")
         self.expect_results("yarn", "test")
 

@@ -1,7 +1,4 @@
-"""Tests of the time that work takes, and of threads that wait beside others.
-
-SEEDBED names the program, and the arguments name the suites.
-"""
+"""Tests of the time that work takes, and of threads that wait beside others."""
 
 import shutil
 import sys

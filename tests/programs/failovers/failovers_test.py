@@ -1,19 +1,13 @@
-"""Faults that wait for a cluster, and what reports say about its leaders.
-
-    SEEDBED=build/release/bin/seedbed python3 tests/programs/failovers/failovers_test.py [SUITE]
-"""
+"""Faults that wait for a cluster, and what reports say about its leaders."""
 
 import pathlib
 import re
 import shutil
-import sys
 import unittest
 
-sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1] / "compose"))
+from compose_harness import ComposeTest
+from harness import FOUND, INCOMPLETE, PASS, REFUSED
 
-from compose_test import FOUND, PASS, REFUSED, Case
-
-INCOMPLETE = 7
 PYTHON = "/usr/bin/python3 -S cluster.py"
 LEADER = 'leader: "test -e /tmp/leads/{address}"'
 CUT = 'fault: "isolate_leader" role: "db" peers: ["db", "store"] odds_percent: 100'
@@ -21,7 +15,7 @@ WAITS = "wait_for_service_ms: 20000 until_failover_ms: 60000"
 HUNT = ("hunt", "s.textproto", "--workers", "1", "--store", "none")
 
 
-class Cluster(Case):
+class Cluster(ComposeTest):
     def scenario(self, mode, seconds, faults="", leader="", operations=60):
         shutil.copy(pathlib.Path(__file__).with_name("cluster.py"), self.folder)
         self.write("s.textproto", f"""
@@ -78,7 +72,7 @@ class Waiting(Cluster):
         self.assertRegex(script, rf'target: "{old["server"]}".* lasts: "[23]\d(\.\d+)?s"')
         replayed = self.seedbed(FOUND, "replay", "found.repro", "--json")
         self.assertEqual(replayed["trace_hash"], result["trace_hash"])
-        report = " ".join(self.seedbed(FOUND, "replay", "found.repro").split())
+        report = self.one_line(FOUND, "replay", "found.repro")
         self.assertRegex(report, rf"Lost: {lost['count']} of \d+ acknowledged writes: "
                                  rf"{lost['count']} by {old['server']} from")
         self.assertRegex(report, rf"Leaders: {old['server']} from [^;]+; {new['server']} from")
@@ -136,7 +130,7 @@ class Hunts(Cluster):
 
     def test_brief_faults_at_a_named_leader_are_a_gap(self):
         self.scenario("buffered", 30, f"end_ms: 3000 begin_ms: 1500 dose {{ {CUT} }}", LEADER)
-        report = " ".join(self.seedbed(INCOMPLETE, *HUNT, "--seeds", "1").split())
+        report = self.one_line(INCOMPLETE, *HUNT, "--seeds", "1")
         self.assertIn("so no failover was tested. Let a dose last until the failover", report)
 
     def test_a_limit_of_zero_allows_no_failovers(self):
@@ -145,7 +139,7 @@ class Hunts(Cluster):
         self.assertNotIn("until_failover_ms", (self.folder / "passed.repro").read_text())
 
 
-class Copies(Case):
+class Copies(ComposeTest):
     def test_a_copy_of_a_ready_cluster_has_all_files_that_its_scenarios_name(self):
         for system in ("galera", "mongodb", "patroni", "rabbitmq"):
             said = self.seedbed(PASS, "init", "--template", f"servers/{system}", system)

@@ -1,19 +1,14 @@
-"""Faults that begin as a thread enters a function.
-
-    SEEDBED=build/release/bin/seedbed python3 tests/programs/functions/functions_test.py [SUITE]
-"""
+"""Faults that begin as a thread enters a function."""
 
 import os
 import pathlib
 import re
 import shutil
 import subprocess
-import sys
 import unittest
 
-sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1] / "compose"))
-
-from compose_test import FOUND, INCONCLUSIVE, PASS, REFUSED, Case
+from compose_harness import ComposeTest
+from harness import FOUND, INCONCLUSIVE, PASS, REFUSED
 
 SOURCES = pathlib.Path(__file__).resolve().parent
 PAUSE = 'dose { fault: "pause" odds_percent: 100 duration_ms { min: 400 max: 600 } }'
@@ -25,7 +20,7 @@ APPENDS, ADDS_UP = "only a leader appends", "the accounts add up"
 IN_PAIRS = "marks come in pairs"
 
 
-class Ledger(Case):
+class Ledger(ComposeTest):
     def build(self, *command):
         subprocess.run(command, cwd=self.folder, check=True,
                        env={"HOME": self.folder, **os.environ})
@@ -53,7 +48,7 @@ class Ledger(Case):
         self.assertIn(f'in_function: "{function}"', text)
         replayed = self.seedbed(FOUND, "replay", self.reproducer, "--json")
         self.assertIn(replayed["trace_hash"], text)
-        report = " ".join(self.seedbed(FOUND, "replay", self.reproducer).split())
+        report = self.one_line(FOUND, "replay", self.reproducer)
         self.assertIn(check, report)
         return report
 
@@ -114,7 +109,7 @@ class Native(Ledger):
     def test_a_fault_that_was_written_by_hand_replays_and_shrinks(self):
         self.scenario("./ledger", KILL + " in_functions: true")
         self.force('from: "1s"', 'from: "2s" in_function: "credit" hold: "200ms"')
-        report = " ".join(self.seedbed(FOUND, "replay", "forced.repro").split())
+        report = self.one_line(FOUND, "replay", "forced.repro")
         self.assertIn("no recorded run to compare with", report)
         self.assertNotIn("revision", report)
         self.seedbed(PASS, "shrink", "forced.repro", "--out", "small.repro")

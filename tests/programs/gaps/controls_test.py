@@ -1,7 +1,5 @@
 """A hunt of programs begins with a calm run, and earns its pass by two controls.
 
-SEEDBED=build/release/bin/seedbed python3 tests/programs/gaps/controls_test.py [SUITE]
-
 keys/ has a server with many keys, and a client that can make the mistakes of users.
 """
 
@@ -10,7 +8,8 @@ import shutil
 import sqlite3
 import unittest
 
-from gaps_test import FOUND, HERE, INCOMPLETE, PASS, PYTHON, Case
+from gaps_test import HERE, Case
+from harness import FOUND, INCOMPLETE, PASS, PYTHON
 
 HISTORY = 'history { model: "register" }'
 CRASHES = 'dose { fault: "crash" odds_percent: 100 duration_ms { min: 100 max: 300 } }'
@@ -48,7 +47,7 @@ class KeysCase(Case):
 
     def text(self, code, *words):
         words = words or ("hunt", "s.textproto", "--seeds", "1", "--store", "none")
-        return " ".join(self.seedbed(code, *words).split())
+        return self.one_line(code, *words)
 
 
 class Rollback(KeysCase):

@@ -1,7 +1,5 @@
 """A pass shows its evidence, and evidence that makes a test meaningless is a gap.
 
-    SEEDBED=build/release/bin/seedbed python3 tests/programs/gaps/evidence_test.py [SUITE]
-
 The scenarios use the register of project/, and shell scripts beside it.
 """
 
@@ -9,7 +7,8 @@ import glob
 import shutil
 import unittest
 
-from gaps_test import FOUND, INCOMPLETE, INCONCLUSIVE, PASS, PYTHON, Case
+from gaps_test import Case
+from harness import FOUND, INCOMPLETE, INCONCLUSIVE, PASS, PYTHON
 
 SERVER = f"{PYTHON} server.py /data/log sync"
 KV = f'role {{ name: "kv" command: "{SERVER}" }}'
@@ -49,8 +48,8 @@ class Evidence(Case):
         return hunt["missing"][0]
 
     def text(self, code, *words):
-        return " ".join(self.seedbed(code, "hunt", "s.textproto", "--seeds", "1", "--workers", "1",
-                                     "--store", "none", "--twice", "0", *words).split())
+        return self.one_line(code, "hunt", "s.textproto", "--seeds", "1", "--workers", "1",
+                             "--store", "none", "--twice", "0", *words)
 
 
 class Table(Evidence):

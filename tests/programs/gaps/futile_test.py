@@ -1,7 +1,4 @@
-"""A fault that cannot strike is a gap, and a check that cannot fail is an error.
-
-    SEEDBED=build/release/bin/seedbed python3 tests/programs/gaps/futile_test.py [SUITE]
-"""
+"""A fault that cannot strike is a gap, and a check that cannot fail is an error."""
 
 import json
 import pathlib
@@ -9,7 +6,8 @@ import shutil
 import subprocess
 import unittest
 
-from gaps_test import FOUND, INCOMPLETE, JUDGE, PASS, PYTHON, REFUSED, Case
+from gaps_test import JUDGE, Case
+from harness import FOUND, INCOMPLETE, PASS, PYTHON, REFUSED, require
 
 NODES = pathlib.Path(__file__).resolve().parents[3] / "nodes"
 FEW = ("--workers=1", "--twice=0")
@@ -229,10 +227,6 @@ class Clients(Case):
             limits {{ progress_ms: 2000 settle_ms: 0 }}""")
         return self.run_once("s", code=code).get("reason")
 
-    def require(self, program):
-        if shutil.which(program) is None:
-            self.skipTest(f"{program} is not installed")
-
 
 class PythonClients(Clients):
     def turn(self, code, statement, modules="sys", options=""):
@@ -281,7 +275,7 @@ class PythonClients(Clients):
 
 class JavaScriptClients(Clients):
     def turn(self, code, statement):
-        self.require("node")
+        require("node")
         shutil.copy(NODES / "javascript/seedbed.js", self.folder)
         self.write("c.js", f"""const n = new (require("./seedbed.js").Node)();
             n.onTurn(() => {{ n.always(true, "runs"); {statement}; }}); n.run();""")
@@ -300,7 +294,7 @@ class JavaScriptClients(Clients):
 
 class JavaClients(Clients):
     def test_a_failed_assertion_in_a_thread_ends_the_client(self):
-        self.require("javac")
+        require("javac")
         self.write("Main.java", """
             class Main {
               public static void main(String[] words) {

@@ -1,24 +1,18 @@
 """A pass has tested something: each gap is reported, can be declared, and has a remedy that works.
 
-    SEEDBED=build/release/bin/seedbed python3 tests/programs/gaps/gaps_test.py [SUITE]
-
 project/ has a register whose server acknowledges writes without a sync.
 """
 
 import json
-import os
 import pathlib
 import shutil
-import subprocess
-import tempfile
 import textwrap
 import unittest
 
-SEEDBED = os.path.abspath(os.environ["SEEDBED"])
+from harness import FOUND, INCOMPLETE, INCONCLUSIVE, PASS, PYTHON, REFUSED, SeedbedTest
+
 HERE = pathlib.Path(__file__).parent
-PASS, FOUND, INCONCLUSIVE, REFUSED, INCOMPLETE = 0, 1, 2, 4, 7
 EXPLORERS = ("uniform", "dense", "pct", "pos", "branch", "crash-points", "mutate", "auto")
-PYTHON = "/usr/bin/python3 -S"
 SYNCED = f"role[kv].command={PYTHON} server.py /data/log sync"
 JUDGE = """role { name: "judge" client: true command: "sh judge.sh" }
            limits { progress_ms: 2000 settle_ms: 0 } """
@@ -37,65 +31,24 @@ def one_fault(name):
     )
 
 
-class Case(unittest.TestCase):
+class Case(SeedbedTest):
     def setUp(self):
-        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        super().setUp()
         shutil.copytree(HERE / "project", self.folder, dirs_exist_ok=True)
         self.write("judge.sh", f"echo '{ALWAYS}' >>\"$SEEDBED_RECORDS\"\n")
 
-    def write(self, name, text):
-        (self.folder / name).parent.mkdir(parents=True, exist_ok=True)
-        (self.folder / name).write_text(textwrap.dedent(text))
-
-    def seedbed(self, code, *words, sets=()):
-        words += tuple(word for one in sets for word in ("--set", one))
-        ran = subprocess.run(
-            [SEEDBED, *words],
-            cwd=self.folder,
-            capture_output=True,
-            text=True,
-            stdin=subprocess.DEVNULL,
-            check=False,
-        )
-        if "need the supervisor" in ran.stderr or "cannot be supervised" in ran.stdout:
-            self.skipTest("the supervisor cannot run here")
-        self.assertEqual(ran.returncode, code, ran.stdout + ran.stderr)
-        self.log = ran.stderr
-        return json.loads(ran.stdout) if "--json" in words and ran.stdout else ran.stdout
-
     def hunt(self, code, name, *sets, seeds=2, explorer="uniform", store="none"):
-        return self.seedbed(
-            code,
-            "hunt",
-            f"{name}.textproto",
-            "--workers",
-            "1",
-            "--store",
-            store,
-            "--seeds",
-            str(seeds),
-            "--explorer",
-            explorer,
-            "--twice",
-            "0",
-            "--json",
-            sets=sets,
-        )
+        return self.seedbed(code, "hunt", f"{name}.textproto", "--workers", "1", "--store", store,
+                            "--seeds", str(seeds), "--explorer", explorer, "--twice", "0", "--json",
+                            sets=sets)
 
     def gap(self, name, *sets, **options):
         (sentence,) = self.hunt(INCOMPLETE, name, *sets, **options)["missing"]
         return sentence
 
     def run_once(self, name, *sets, code=PASS):
-        return self.seedbed(
-            code,
-            "run",
-            f"{name}.textproto",
-            "--seed",
-            "1",
-            "--json",
-            sets=(*sets, "options.show_stderr=true"),
-        )
+        return self.seedbed(code, "run", f"{name}.textproto", "--seed", "1", "--json",
+                            sets=(*sets, "options.show_stderr=true"))
 
     def write_server(self, script, fault="crash", fields="", more=""):
         """The scenario s has a shell script as its only server, which starts twice."""
@@ -124,16 +77,8 @@ class Work(Case):
                 self.assertIn(error, sentence)
 
     def test_a_run_warns_in_its_text_its_json_and_its_trace(self):
-        text = self.seedbed(
-            PASS,
-            "run",
-            "kv.textproto",
-            "--seed",
-            "1",
-            "--trace",
-            "t.seedtrace",
-            sets=[client("writes_refused")],
-        )
+        text = self.seedbed(PASS, "run", "kv.textproto", "--seed", "1", "--trace", "t.seedtrace",
+                            sets=[client("writes_refused")])
         self.assertIn("Warning: no `write` ended ok", text)
         self.assertIn("Warning: no `write` ended ok", self.seedbed(PASS, "check", "t.seedtrace"))
         self.assertIn("HTTP 401", self.run_once("kv", client("writes_refused"))["warnings"][0])
@@ -144,14 +89,8 @@ class Work(Case):
         self.assertEqual(self.gap("kv", client("writes_refused"), store="s.sqlite"), first)
         for explorer in ("dense", "pct"):
             self.assertIn("no `write`", self.gap("kv", client("writes_refused"), explorer=explorer))
-        points = self.seedbed(
-            INCOMPLETE,
-            "hunt",
-            "kv.textproto",
-            "--crash-points",
-            "--json",
-            sets=[client("writes_refused")],
-        )
+        points = self.seedbed(INCOMPLETE, "hunt", "kv.textproto", "--crash-points", "--json",
+                              sets=[client("writes_refused")])
         self.assertIn("no `write`", points["missing"][0])
 
     def test_transactions_that_only_read_do_not_vouch_for_those_that_write(self):
@@ -336,38 +275,13 @@ class AfterSetup(Case):
     def test_every_explorer_finds_the_missing_sync_behind_a_long_set_up(self):
         for explorer in EXPLORERS:
             with self.subTest(explorer):
-                self.seedbed(
-                    FOUND,
-                    "hunt",
-                    "slow_setup.textproto",
-                    "--explorer",
-                    explorer,
-                    "--seeds",
-                    "40",
-                    "--fail-fast",
-                    "--workers",
-                    "1",
-                    "--store",
-                    "none",
-                    sets=self.AFTER,
-                )
+                self.seedbed(FOUND, "hunt", "slow_setup.textproto", "--explorer", explorer,
+                             "--seeds", "40", "--fail-fast", "--workers", "1", "--store", "none",
+                             sets=self.AFTER)
 
     def test_a_reproducer_keeps_its_faults_when_the_set_up_gets_longer(self):
-        self.seedbed(
-            FOUND,
-            "hunt",
-            "slow_setup.textproto",
-            "--seeds",
-            "8",
-            "--fail-fast",
-            "--workers",
-            "1",
-            "--store",
-            "none",
-            "--record",
-            "found",
-            sets=self.AFTER,
-        )
+        self.seedbed(FOUND, "hunt", "slow_setup.textproto", "--seeds", "8", "--fail-fast",
+                     "--workers", "1", "--store", "none", "--record", "found", sets=self.AFTER)
         path = min((self.folder / "found").iterdir())
         self.assertIn("sleep 4.9", path.read_text())
         path.write_text(path.read_text().replace("sleep 4.9", "sleep 24.9"))

@@ -6,7 +6,8 @@ import shutil
 import unittest
 
 from builder import digest, entry, tar
-from images_test import FOUND, PASS, REFUSED, Case, base
+from harness import FOUND, PASS, REFUSED
+from images_test import Case, base
 
 NO_FAULTS = "x-seedbed: {faults: {end_ms: 500, dose: []}}\n"
 MIB = 1 << 20
@@ -27,7 +28,7 @@ class Choice(WithEngine):
     def test_a_rebuilt_tag_runs_its_new_code(self):
         for version in "one", "two", "one":
             self.tag(version)
-            self.assertEqual(self.log("compose.yaml"), [version])
+            self.assertEqual(self.printed("compose.yaml"), [version])
         self.assertEqual((self.folder / "calls").read_text().count("podman save"), 2)
 
     def test_a_program_that_the_host_lacks_runs_in_its_image_if_an_engine_answers(self):
@@ -36,7 +37,7 @@ class Choice(WithEngine):
         self.write_tool("docker", "*) exit 1;;")
         self.assert_refused("the service needs its image (shop)", "compose.yaml")
         self.tag("one")
-        self.assertEqual(self.log("compose.yaml"), ["one"])
+        self.assertEqual(self.printed("compose.yaml"), ["one"])
 
     def test_the_flag_is_advised_and_reproducers_remember_it(self):
         self.tag("one", tar(entry("bug")))
@@ -44,17 +45,17 @@ class Choice(WithEngine):
         self.write("compose.yaml", NO_FAULTS + """services:
             app: {image: shop, command: [/bin/sh, -c, '[ -e /version ] && [ ! -e /bug ]']}""")
         self.assertIn("add --images",
-                      " ".join(self.seedbed(FOUND, "run", "compose.yaml").stdout.split()))
-        ran = self.seedbed(FOUND, "run", "compose.yaml", "--images", "--record", "a.repro")
+                      self.one_line(FOUND, "run", "compose.yaml"))
+        ran = self.start("run", "compose.yaml", "--images", "--record", "a.repro", code=FOUND)
         self.assertIn("compose.yaml --images --seed", ran.stdout)
         self.seedbed(FOUND, "regress", ".")
         self.tag("two")
-        self.assertIn("stays fixed", self.seedbed(PASS, "regress", ".").stdout)
+        self.assertIn("stays fixed", self.seedbed(PASS, "regress", "."))
 
     def test_a_failed_build_shows_its_lines(self):
         self.write("compose.yaml", "services: {app: {build: .}}")
         self.write_tool("podman", "build) echo STEP 2; echo no module; exit 1;;")
-        errors = self.seedbed(REFUSED, "run", "compose.yaml").stderr
+        errors = self.start("run", "compose.yaml", code=REFUSED).stderr
         self.assertIn("\n  STEP 2\n  no module\n", errors)
         self.assertNotIn("x-seedbed", errors)
 
@@ -73,7 +74,7 @@ class Cache(WithEngine):
         sizes = []
         for version in "123":
             self.tag(version)
-            self.log("compose.yaml")
+            self.printed("compose.yaml")
             sizes.append(self.size())
         self.assertLess(sizes[-1] - sizes[0], 10_000)
         self.assertLess(sizes[0], 1.1 * len(base()))
@@ -83,16 +84,16 @@ class Cache(WithEngine):
         self.variables["SEEDBED_IMAGE_CACHE_MIB"] = str(len(base()) // MIB + 10)
         for name, kept in zip("abacb", ["a", "ab", "ab", "ac", "bc"], strict=True):
             self.tag(name, layers[name])
-            self.assertEqual(self.log("compose.yaml"), [name])
+            self.assertEqual(self.printed("compose.yaml"), [name])
             self.assertEqual("".join(one for one in layers if self.has(layers[one])), kept)
 
     def test_an_image_that_no_tool_has_any_more_is_kept_and_runs_with_a_warning(self):
         self.variables["SEEDBED_IMAGE_CACHE_MIB"] = "0"
         self.tag("one")
-        self.log("compose.yaml")
+        self.printed("compose.yaml")
         self.write_tool("podman", "image|pull) exit 1;;")
         self.run_other_image()
-        self.assertIn("may be out of date", self.seedbed(PASS, "run", "compose.yaml").stderr)
+        self.assertIn("may be out of date", self.start("run", "compose.yaml", code=PASS).stderr)
 
     def test_an_archive_of_an_earlier_release_is_taken_over(self):
         self.run_other_image()
@@ -100,7 +101,7 @@ class Cache(WithEngine):
         self.write(old / "image.tar", (self.folder / "image").read_bytes())
         old.chmod(0o777)
         for _ in range(2):
-            self.assertEqual(self.log("compose.yaml"), ["other"])
+            self.assertEqual(self.printed("compose.yaml"), ["other"])
             self.assertFalse(old.exists())
 
     def test_what_another_command_uses_is_kept_until_it_ends(self):
@@ -121,7 +122,7 @@ class Cache(WithEngine):
         layer = tar(*(entry(f"many/{number}", "x") for number in range(5000)))
         self.run_other_image()
         self.tag("one", layer, script="cat /many/0 /many/4999")
-        self.log("compose.yaml")
+        self.printed("compose.yaml")
         self.write_image(base(), Cmd=["sh"])
         with self.spawn("run", "s.textproto") as cleaner:
             folder = self.cache / digest(layer).replace("sha256:", "layer-")
@@ -130,7 +131,7 @@ class Cache(WithEngine):
             cleaner.kill()
         self.assertFalse(self.has(layer))
         self.tag("one", layer, script="cat /many/0 /many/4999")
-        self.assertEqual(self.log("compose.yaml"), ["xx"])
+        self.assertEqual(self.printed("compose.yaml"), ["xx"])
         self.assertEqual(list(self.cache.glob("unfinished-*")), [])
 
 

@@ -1,7 +1,5 @@
 """Roles in container images, through the command line.
 
-    SEEDBED=build/release/bin/seedbed python3 tests/programs/images/images_test.py [SUITE]
-
 Under root, Seedbed runs as the user 65534. Its PATH has only the test's own tools.
 """
 
@@ -13,7 +11,6 @@ import pathlib
 import random
 import shutil
 import subprocess
-import tempfile
 import textwrap
 import unittest
 
@@ -31,8 +28,8 @@ from builder import (
     symlink,
     tar,
 )
+from harness import FOUND, PASS, REFUSED, SEEDBED, SeedbedTest
 
-PASS, FOUND, REFUSED = 0, 1, 4
 NOBODY = 65534
 AS_USER = {"user": NOBODY, "group": NOBODY, "extra_groups": []} if os.getuid() == 0 else {}
 USERS = tar(entry("etc/passwd", "root:x:0:0::/root:/bin/sh\nann:x:70:71::/home/ann:/bin/sh\n"),
@@ -52,21 +49,22 @@ def base():
     return host_programs("sh", "cat", "id", "ls", "readlink", "rm", "sleep")
 
 
-class Case(unittest.TestCase):
+class Case(SeedbedTest):
+    program = "seedbed"
+
     def setUp(self):
-        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory())).resolve()
+        super().setUp()
         self.folder.chmod(0o777)
         self.cache = self.folder / "cache/seedbed/images"
         self.variables = {"PATH": str(self.folder / "tools"), "OF_HOST": "yes",
                           "XDG_CACHE_HOME": str(self.folder / "cache")}
         # The user may be unable to reach the program by its path.
-        self.program = self.enterContext(open(os.environ["SEEDBED"], "rb")).fileno()
+        file = self.enterContext(open(SEEDBED, "rb")).fileno()
+        self.process_options = {"executable": f"/proc/self/fd/{file}", "pass_fds": [file],
+                                "errors": "replace", **AS_USER}
 
-    def write(self, name, content):
-        path = self.folder / name
-        path.parent.mkdir(parents=True, exist_ok=True)
-        path.write_bytes(textwrap.dedent(content).encode() if isinstance(content, str) else content)
-        path.chmod(0o755)
+    def write(self, name, *parts, mode=0o755):
+        return super().write(name, *parts, mode=mode)
 
     def write_image(self, *layers, **settings):
         self.write("image", archive(saved(layers, **settings)))
@@ -87,37 +85,19 @@ class Case(unittest.TestCase):
             {rest}
             """)
 
-    def spawn(self, *words):
-        return subprocess.Popen(["seedbed", *words], executable=f"/proc/self/fd/{self.program}",
-                                pass_fds=[self.program], cwd=self.folder, env=self.variables,
-                                text=True, errors="replace", stdin=subprocess.DEVNULL,
-                                stdout=subprocess.PIPE, stderr=subprocess.PIPE, **AS_USER)
-
-    def start(self, *words):
-        with self.spawn(*words) as process:
-            output, errors = process.communicate()
-        return subprocess.CompletedProcess(words, process.returncode, output, errors)
-
-    def seedbed(self, code, *words):
-        ran = self.start(*words)
-        if "need the supervisor" in ran.stderr:
-            self.skipTest("the supervisor cannot run here")
-        self.assertEqual(ran.returncode, code, ran.stdout + ran.stderr)
-        return ran
-
-    def log(self, file="s.textproto"):
+    def printed(self, file="s.textproto"):
         """The lines that n1 prints."""
-        ran = self.seedbed(PASS, "run", file, "--seed", "1", "--set", "options.show_stderr=true")
+        ran = self.start("run", file, "--seed", "1", "--set", "options.show_stderr=true", code=PASS)
         lines = [line.split(" n1  ", 1)[1] for line in ran.stderr.splitlines() if " n1  " in line]
         return [line for line in lines if not line.startswith("(")]
 
     def output_of(self, script, *layers, role="", service="", **settings):
         self.write_image(base(), *layers, Cmd=["sh", "-c", script], **settings)
         self.write_scenario(role, service)
-        return self.log()
+        return self.printed()
 
     def assert_refused(self, text, file="s.textproto"):
-        self.assertIn(text, self.seedbed(REFUSED, "run", file).stderr)
+        self.assertIn(text, self.start("run", file, code=REFUSED).stderr)
 
 
 class Runs(Case):
@@ -128,7 +108,7 @@ class Runs(Case):
                            Env=["A={x}", "B=image"])[:3],
             ["uid=70(ann) gid=71(staff) groups=71(staff),8(mail)", "/home/ann {x} role <> n1",
              "/srv/a"])
-        listing, executable = self.log()[3:]
+        listing, executable = self.printed()[3:]
         self.assertRegex(listing, r"^bin, data, dev, etc, lib.*, proc, srv, sys")
         self.assertEqual(executable, "/bin/sh")
 
@@ -143,7 +123,7 @@ class Runs(Case):
                 ("", 'entrypoint: ["enter", "other"]', "/opt/enter 1 other"),
                 ('command: "enter alone"', 'entrypoint: ""', "/opt/enter 1 alone")]:
             self.write_scenario(role, service)
-            self.assertEqual(self.log(), [expected])
+            self.assertEqual(self.printed(), [expected])
 
     def test_owners_and_modes_apply_and_changes_are_private(self):
         layer = tar(entry("secret", "x", mode=0o600), folder("own", uid=70),
@@ -152,7 +132,7 @@ class Runs(Case):
                   "cat /own/*; cat /own/a >/data/a; ls /data /proc/seedbed/seedbed.py")
         expected = ["closed", "old", "new", "/proc/seedbed/seedbed.py", "/data:", "a"]
         self.assertEqual(self.output_of(script, layer, service='user: "70:5"'), expected)
-        self.assertEqual(self.log(), expected)
+        self.assertEqual(self.printed(), expected)
 
     def run_compiled(self, compiler, *flags, loader):
         """The program names a loader that the host lacks."""
@@ -183,7 +163,7 @@ class Runs(Case):
     def test_a_program_of_the_host_is_absent(self):
         self.write_image(base(), Cmd=["/usr/bin/env"])
         self.write_scenario()
-        report = " ".join(self.seedbed(FOUND, "run", "s.textproto").stdout.split())
+        report = self.one_line(FOUND, "run", "s.textproto")
         self.assertIn("there is no program /usr/bin/env", report)
 
     def test_a_volume_lies_on_the_disk_and_begins_with_the_files_of_the_image(self):
@@ -191,7 +171,7 @@ class Runs(Case):
         self.write_image(base(), host_programs("stat", "sync"), tar(entry("var/v/f", "first\n")),
                          Cmd=["sh", "-c", script], Volumes={"/var/v": {}})
         self.write_scenario(rest='faults { end_ms: 2000 dose { fault: "crash" odds_percent: 100 }}')
-        self.assertEqual(self.log(), ["first", "2", "2", "1", "new", "2", "2", "1"])
+        self.assertEqual(self.printed(), ["first", "2", "2", "1", "new", "2", "2", "1"])
 
     def test_a_hunt_with_a_client_in_an_image_continues_from_snapshots(self):
         self.write_image(base(), tar(program("client", CLIENT)), Cmd=["sh", "-c", SLOW_COUNTER])
@@ -207,8 +187,8 @@ class Runs(Case):
             faults { after_setup: true begin_ms: 300 end_ms: 900 dose { fault: "kill" } }
             limits { progress_ms: 2000 }
             """)
-        ran = self.seedbed(PASS, "hunt", "s.textproto", "--explorer", "auto", "--seeds", "1..6",
-                           "--workers", "1", "--store", "none")
+        ran = self.start("hunt", "s.textproto", "--explorer", "auto", "--seeds", "1..6",
+                         "--workers", "1", "--store", "none", code=PASS)
         if "built with a sanitizer" not in " ".join(ran.stdout.split()):  # which has no snapshots
             self.assertNotIn("no snapshot", ran.stdout)
 
@@ -219,7 +199,7 @@ class Runs(Case):
         self.seedbed(FOUND, "run", "s.textproto", "--seed", "1", "--record", reproducer)
         old, new = (digest(configuration([base()], Cmd=["sh", "-c", f"exit {n}"])) for n in (3, 4))
         self.assertIn(f'image {{ name: "app" digest: "{old}" }}', reproducer.read_text())
-        self.assertNotIn("differ", self.seedbed(FOUND, "replay", reproducer).stdout)
+        self.assertNotIn("differ", self.seedbed(FOUND, "replay", reproducer))
         self.write_image(base(), Cmd=["sh", "-c", "exit 4"])
         report = self.start("replay", reproducer).stdout
         self.assertIn("the images of these roles differ: app", report)
@@ -236,7 +216,7 @@ class Runs(Case):
         self.seedbed(PASS, "pack", "run.repro")
         self.write_image(base(), Cmd=["sh", "-c", "exit 4"])
         shutil.rmtree(self.cache)
-        self.assertIn("the same run", self.seedbed(FOUND, "replay", "run.bundle").stdout)
+        self.assertIn("the same run", self.seedbed(FOUND, "replay", "run.bundle"))
 
 
 class Layers(Case):
@@ -261,7 +241,7 @@ class Layers(Case):
         files["index.json"] = json.dumps({"manifests": [*entries, variant]}).encode()
         self.write("image", archive(files))
         self.write_scenario()
-        self.assertEqual(self.log(), ["first"])
+        self.assertEqual(self.printed(), ["first"])
 
     def test_all_formats_give_the_same_files(self):
         def zstd(data):
@@ -276,24 +256,24 @@ class Layers(Case):
                   archive(layout(layers, zstd if shutil.which("zstd") else bytes, **settings))]
         for image in images:
             self.write("image", image)
-            self.assertEqual(self.log(), ["text"])
+            self.assertEqual(self.printed(), ["text"])
             shutil.rmtree(self.cache)
         (self.folder / "image").unlink()
         for name, content in layout(layers, quick_gzip, **settings).items():
             self.write(f"image/{name}", content)
-        self.assertEqual(self.log(), ["text"])
+        self.assertEqual(self.printed(), ["text"])
 
     def test_parallel_processes_share_the_cache_and_later_ones_read_no_layer(self):
         files = saved([base()], Cmd=["sh", "-c", "echo ran"])
         self.write("image", archive(files))
         self.write_scenario()
         with concurrent.futures.ThreadPoolExecutor() as pool:
-            self.assertEqual(list(pool.map(self.log, ["s.textproto"] * 4)), [["ran"]] * 4)
+            self.assertEqual(list(pool.map(self.printed, ["s.textproto"] * 4)), [["ran"]] * 4)
         self.assertEqual([path.name for path in self.cache.iterdir()],
                          [digest(base()).replace("sha256:", "layer-")])
         del files["0/layer.tar"]
         self.write("image", archive(files))
-        self.assertEqual(self.log(), ["ran"])
+        self.assertEqual(self.printed(), ["ran"])
 
     def test_absolute_paths_and_links_stay_within_the_image(self):
         outside = self.folder / "outside"
@@ -405,7 +385,7 @@ class Compose(Case):
                 working_dir: /app
                 volumes: [./code:/app, /app/modules, ./b.conf:/etc/a/b:ro]
             """))
-        self.assertEqual(self.log("compose.yaml"),
+        self.assertEqual(self.printed("compose.yaml"),
                          ["{a}", "70", "main modules modules/m", "mounted"])
         self.assertIn("echo", (self.folder / "code/main").read_text())
 
@@ -425,10 +405,10 @@ class Compose(Case):
         self.write("compose.yaml", project)
         self.write_image(base(), Cmd=["sh", "-c", main], StopSignal="SIGQUIT",
                          Healthcheck={"Test": ["CMD-SHELL", "sleep 2"]})
-        self.assertEqual(self.log("compose.yaml"), ["got QUIT"])
+        self.assertEqual(self.printed("compose.yaml"), ["got QUIT"])
         self.write_image(base(), Cmd=["sh", "-c", main.replace("' QUIT", "' 37")],
                          StopSignal="SIGRTMIN+3", Healthcheck={"Test": ["CMD", "sleep", "2"]})
-        self.assertEqual(self.log("compose.yaml"), ["got QUIT"])
+        self.assertEqual(self.printed("compose.yaml"), ["got QUIT"])
         self.write_image(base(), Cmd=["sh", "-c", main],
                          Healthcheck={"Test": ["CMD", "sleep", "2"], "Timeout": 10**9})
         self.assertIn("its timeout is 1000 ms",
@@ -469,7 +449,7 @@ class Compose(Case):
                    self.NO_FAULTS + f"services: {{app: {{image: 'own.invalid:5000/a:1{pinned}'}}}}")
         copy = f"{shutil.which('cp')} {self.folder}/image image.tar"
         self.write_tool("skopeo", f'copy) [ "$3" = oci-archive:image.tar ] && {copy};;')
-        self.assertEqual(self.log("compose.yaml"), ["fetched"])
+        self.assertEqual(self.printed("compose.yaml"), ["fetched"])
         self.assertEqual((self.folder / "calls").read_text().splitlines()[-1],
                          f"skopeo copy docker://own.invalid:5000/a{pinned} oci-archive:image.tar")
 
@@ -490,7 +470,7 @@ class Compose(Case):
             (self.folder / "calls").unlink()
             self.write_tool(tool, cases)
             for _ in range(2):
-                self.assertEqual(self.log("compose.yaml"), ["fetched"])
+                self.assertEqual(self.printed("compose.yaml"), ["fetched"])
             calls = (self.folder / "calls").read_text().splitlines()
             self.assertEqual([call for call in calls if "image.tar" in call], [f"{tool} {fetch}"])
 
@@ -517,7 +497,7 @@ class Compose(Case):
             (self.folder / "calls").unlink()
             self.write_image(base(), Cmd=["sh", "-c", f"echo {version}"])
             self.write_engine("podman", version)
-            self.assertEqual(self.log("compose.yaml"), [version])
+            self.assertEqual(self.printed("compose.yaml"), [version])
             self.assertEqual((self.folder / "calls").read_text().splitlines()[2:],
                              [build] + saves * [f"podman save -o image.tar sha256:{version}"])
 

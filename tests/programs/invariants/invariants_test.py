@@ -1,7 +1,4 @@
-"""Log patterns, queries, test commands, models, and the template that uses them.
-
-    SEEDBED=build/release/bin/seedbed python3 tests/programs/invariants/invariants_test.py [SUITE]
-"""
+"""Log patterns, queries, test commands, models, and the template that uses them."""
 
 import glob
 import json
@@ -13,19 +10,19 @@ import subprocess
 import sys
 import unittest
 
-ROOT = pathlib.Path(__file__).resolve().parents[3]
-sys.path[:0] = [str(ROOT / "tests/programs/compose"), str(ROOT / "nodes/python")]
+from compose_harness import ComposeTest
+from harness import FOUND, INCONCLUSIVE, PASS, REFUSED, ROOT
 
-from compose_test import FOUND, PASS, REFUSED, SEEDBED, Case  # noqa: E402
-from seedbed import Run  # noqa: E402
-from seedbed_model import check_linearizable  # noqa: E402
+sys.path.insert(0, str(ROOT / "nodes/python"))
 
-INCONCLUSIVE = 2
+from seedbed import Run
+from seedbed_model import check_linearizable
+
 CALM = "faults: {end_ms: 600, dose: []}"
 HAS_POSTGRES = shutil.which("initdb") or glob.glob("/usr/lib/postgresql/*/bin/initdb")
 
 
-class Project(Case):
+class Project(ComposeTest):
     def project(self, services, *fields):
         self.write("compose.yaml", f"services: {services}\nx-seedbed:\n",
                    "  " + "\n  ".join(fields) + "\n# end\n")
@@ -244,10 +241,8 @@ class Models(Project):
                 value = op["result"] if op["outcome"] == "ok" else op["value"]
                 lines[op["end_event"]] = begin | dict(type=op["outcome"], value=value)
         text = "".join(json.dumps(line) + "\n" for _, line in sorted(lines.items()))
-        return subprocess.run(
-            [SEEDBED, "check", "-", "--model", "cas-register", "--initial", "nil", "--nil-read",
-             "nothing", "--failed-cas", "no-effect"],
-            input=text, text=True, capture_output=True, check=False).returncode
+        return self.start("check - --model cas-register --initial nil --nil-read nothing "
+                          "--failed-cas no-effect", input=text).returncode
 
     def test_verdicts_are_those_of_the_built_in_checker(self):
         verdicts = []

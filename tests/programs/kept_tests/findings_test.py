@@ -1,25 +1,17 @@
-"""Findings and gaps are data, so the words that a program prints decide nothing.
-
-    SEEDBED=build/release/bin/seedbed python3 tests/programs/kept_tests/findings_test.py [SUITE]
-"""
+"""Findings and gaps are data, so the words that a program prints decide nothing."""
 
 import json
-import os
-import pathlib
 import re
 import sqlite3
-import subprocess
-import tempfile
-import textwrap
 import unittest
 
-SEEDBED = os.path.abspath(os.environ["SEEDBED"])
-ROOT = pathlib.Path(__file__).resolve().parents[3]
-PASS, FOUND, REFUSED, INCOMPLETE = 0, 1, 4, 7
+from harness import FOUND, INCOMPLETE, PASS, REFUSED, ROOT, SeedbedTest
+
 # The code that words how a run of programs has ended.
 WORDING = (
     "sim/check/compat/stored_sentence.cc sim/os/process/child.cc sim/os/process/memory_limit.cc "
-    "sim/os/process/usage_clock.cc sim/os/supervisor/deadlock.h sim/os/supervisor/resource_limits.cc "
+    "sim/os/process/usage_clock.cc sim/os/supervisor/deadlock.h "
+    "sim/os/supervisor/resource_limits.cc "
     "sim/programs/checks/assertions.cc sim/programs/checks/program_runs.cc "
     "sim/programs/checks/users_checks.cc sim/programs/disk/loss_log.cc sim/programs/node/*.cc "
     "sim/run/gaps/gaps.cc sim/run/verdict.cc sim/explore/campaign/missing.cc "
@@ -71,26 +63,15 @@ def without_words(text):
     return re.sub(r"[A-Za-z0-9]", "x", text)
 
 
-class Case(unittest.TestCase):
+class Case(SeedbedTest):
     def setUp(self):
-        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        super().setUp()
         self.write("server.sh", SERVER)
         self.write("s.textproto", SCENARIO)
         self.write("words", "recovery hung for 5 s\n")
 
-    def write(self, name, text):
-        (self.folder / name).write_text(textwrap.dedent(text))
-
-    def start(self, code, *words):
-        ran = subprocess.run([SEEDBED, *words], cwd=self.folder, capture_output=True, text=True,
-                             stdin=subprocess.DEVNULL, check=False)
-        if "need the supervisor" in ran.stderr:
-            self.skipTest("the supervisor cannot run here")
-        self.assertEqual(ran.returncode, code, ran.stdout + ran.stderr)
-        return ran
-
-    def seedbed(self, code, verb, *words):
-        return json.loads(self.start(code, verb, "--json", *words).stdout)
+    def result_of(self, code, verb, *words):
+        return self.seedbed(code, verb, "--json", *words)
 
     def assert_fields(self, found, **fields):
         self.assertEqual({name: found.get(name) for name in fields}, fields)
@@ -100,29 +81,30 @@ class Fields(Case):
     EXIT = {"cause": "exit", "role": "server", "place": "", "output": "recovery hung for 5 s"}
 
     def test_a_server_that_logs_of_a_hang_gets_a_shrunk_reproducer(self):
-        result = self.seedbed(FOUND, "test", "s.textproto", "--seeds", "3")
+        result = self.result_of(FOUND, "test", "s.textproto", "--seeds", "3")
         self.assert_fields(result, **self.EXIT)
         self.assertIn("shrunk from seed", result["report"])
-        self.assert_fields(self.seedbed(FOUND, "replay", result["reproducer"]), **self.EXIT)
-        row = self.seedbed(FOUND, "regress", result["reproducer"])["files"][0]
+        self.assert_fields(self.result_of(FOUND, "replay", result["reproducer"]), **self.EXIT)
+        row = self.result_of(FOUND, "regress", result["reproducer"])["files"][0]
         self.assert_fields(row, **self.EXIT)
         self.assertTrue(row["what"].startswith("is back"), row)
 
     def test_a_server_that_hangs_is_not_shrunk(self):
         self.write("server.sh", "while :; do :; done")
-        result = self.seedbed(FOUND, "test", "s.textproto", "--seeds", "1", "--twice", "0",
-                              "--set", "options.step_limit_ms=100")
+        result = self.result_of(FOUND, "test", "s.textproto", "--seeds", "1", "--twice", "0",
+                                "--set", "options.step_limit_ms=100")
         self.assert_fields(result, cause="hang", reproducer=None)
 
     def test_a_store_keeps_the_fields_and_an_earlier_one_gets_them_from_its_sentences(self):
-        hunt = self.seedbed(FOUND, "hunt", "s.textproto", "--seeds", "1", "--store", "store")
+        hunt = self.result_of(FOUND, "hunt", "s.textproto", "--seeds", "1", "--store", "store")
         self.assert_fields(hunt["failures"][0], **self.EXIT)
         listed = ("list", "findings", "--store", "store")
-        self.assert_fields(self.seedbed(PASS, *listed)[0], **self.EXIT)
+        self.assert_fields(self.result_of(PASS, *listed)[0], **self.EXIT)
         database = sqlite3.connect(self.folder / "store")
         database.executescript("DROP TABLE diagnoses")
         database.close()
-        self.assert_fields(self.seedbed(PASS, *listed)[0], cause="exit", output=self.EXIT["output"])
+        self.assert_fields(self.result_of(PASS, *listed)[0], cause="exit",
+                           output=self.EXIT["output"])
 
     def test_an_assertion_has_its_place_whatever_its_details_say(self):
         record = {"type": "assert", "kind": "always", "name": "holds", "holds": False,
@@ -133,8 +115,8 @@ class Fields(Case):
             role { name: "server" command: "sleep 3600" }
             role { name: "user" client: true command: "sh client.sh" }
             """)
-        result = self.seedbed(FOUND, "hunt", "s.textproto", "--seeds", "1", "--store", "none",
-                              "--sarif", "out.sarif")
+        result = self.result_of(FOUND, "hunt", "s.textproto", "--seeds", "1", "--store", "none",
+                                "--sarif", "out.sarif")
         self.assert_fields(result["failures"][0], cause="assertion", role="user",
                            place="client.sh:1")
         self.assertIn("other.py:7", result["failures"][0]["output"])
@@ -155,7 +137,7 @@ class Fields(Case):
             role { name: "server" command: "sleep 3600" }
             role { name: "user" client: true command: "sh client.sh" }
             """)
-        result = self.seedbed(INCOMPLETE, "test", "s.textproto", "--seeds", "1")
+        result = self.result_of(INCOMPLETE, "test", "s.textproto", "--seeds", "1")
         self.assert_fields(result["gap_details"][0], kind="never_ok", subject="write", output=error)
         self.assertEqual(len(result["gap_details"]), len(result["gaps"]))
 
@@ -167,24 +149,24 @@ class Spellings(Case):
                                    limits, strict=True):
             options = ("--seeds", "3", "--workers", "1", "--shrink-time", "20s", *switches, *limit)
             runs = 1 if "--fail-fast" in switches else 3
-            hunt = self.seedbed(FOUND, "hunt", "s.textproto", "--store", "none", *options,
-                                "--reproducers", "kept")
-            test = self.seedbed(FOUND, "test", "s.textproto", *options, "--record", f"of{runs}")
-            command = self.seedbed(FOUND, "exec", *options, "--", "false")
+            hunt = self.result_of(FOUND, "hunt", "s.textproto", "--store", "none", *options,
+                                  "--reproducers", "kept")
+            test = self.result_of(FOUND, "test", "s.textproto", *options, "--record", f"of{runs}")
+            command = self.result_of(FOUND, "exec", *options, "--", "false")
             for result in hunt, test["hunt"], command:
                 self.assertEqual(result["runs"] == 3, runs == 3, result)
             self.assertEqual("shrunk from" in test["report"], "--shrink" in switches)
             self.assertTrue(list((self.folder / "kept").glob("*.repro")))
 
     def test_a_switch_and_its_opposite_are_refused(self):
-        self.start(REFUSED, "hunt", "s.textproto", "--fail-fast", "--keep-going")
+        self.seedbed(REFUSED, "hunt", "s.textproto", "--fail-fast", "--keep-going")
 
 
 class Phrases(Case):
     def outcome_with(self, output):
         """All that `test` says and keeps, with an x for each letter of the report."""
         self.write("words", output + "\n")
-        result = self.seedbed(FOUND, "test", "s.textproto", "--seeds", "1", "--workers", "1")
+        result = self.result_of(FOUND, "test", "s.textproto", "--seeds", "1", "--workers", "1")
         self.assertEqual(result["output"], output)
         kept = self.folder / result["reproducer"]
         script = re.search(r"^script \{.*?^\}", kept.read_text(), re.S | re.M)[0]

@@ -1,11 +1,11 @@
 """Replays and hunts tell failures apart by their identity."""
 
-import json
 import shutil
 import subprocess
 import unittest
 
-from project import HUNT, PYTHON, ROOT, ProjectTest
+from harness import PYTHON, ROOT
+from project import HUNT, ProjectTest
 
 # By language: the file, its text, the commands that build and run it, and its identity.
 CRASHES = {
@@ -47,7 +47,7 @@ class Case(ProjectTest):
         row = self.regress(1)
         self.assertRegex(row["what"], "^fails in another way")
         self.assertTrue(row["other_failure"])
-        found = json.loads(self.seedbed(1, "replay", "regs/a.repro", "--json"))["reproduction"]
+        found = self.seedbed(1, "replay", "regs/a.repro", "--json")["reproduction"]
         self.assertEqual((found["outcome"], found["other_failure"]), ("not_reproduced", True))
         self.assertIn(words, found["explanation"])
 
@@ -61,13 +61,13 @@ class Replays(Case):
         self.expect_other_failure("also without")
         self.edit("tally.py", "import os", "import absent_module")
         self.expect_other_failure("ModuleNotFoundError")
-        (self.project / "tally.py").unlink()
+        (self.folder / "tally.py").unlink()
         self.expect_other_failure("status 2")
 
     def test_an_older_reproducer_gets_the_second_test(self):
         shutil.copy(ROOT / "tests/released/files-1b806b82/exec/counter.repro",
-                    self.project / "regs/a.repro")
-        shutil.copy("/bin/false", self.project / "counter")
+                    self.folder / "regs/a.repro")
+        shutil.copy("/bin/false", self.folder / "counter")
         self.expect_other_failure("also without")
 
     def test_a_hunt_and_its_store_tell_two_crashes_apart(self):
@@ -76,11 +76,11 @@ class Replays(Case):
             role {{ name: "db" command: "{PYTHON} two.py" }}
             faults {{ end_ms: 3000 dose {{ fault: "crash" slots: 1 odds_percent: 100 }} }}""")
         for _ in "a new store", "the full store":
-            found = json.loads(self.seedbed(1, *HUNT, "two.textproto", "--seeds", "10", "--json",
-                                            "--store", "a.sqlite", "--record", "regs", "--shrink"))
+            found = self.seedbed(1, *HUNT, "two.textproto", "--seeds", "10", "--json",
+                                 "--store", "a.sqlite", "--record", "regs", "--shrink")
             self.assertCountEqual([group["site"].split(":")[0] for group in found["groups"]],
                                   ["two.py, load", "two.py, save"])
-        kept = json.loads(self.seedbed(1, "regress", "regs", "--json"))["files"]
+        kept = self.seedbed(1, "regress", "regs", "--json")["files"]
         self.assertEqual(len({row["site"] for row in kept}), 2)
 
 
@@ -92,9 +92,9 @@ class Runtimes(Case):
                 if not shutil.which(build.split()[0]):
                     self.skipTest(f"{build.split()[0]} is not installed")
                 self.write(name, text)
-                subprocess.run(build.split(), cwd=self.project, check=True, capture_output=True)
-                run = json.loads(self.seedbed(1, "exec", "--seeds", "1", "--no-shrink", "--json",
-                                              "--", *command.split()))["run"]
+                subprocess.run(build.split(), cwd=self.folder, check=True, capture_output=True)
+                run = self.seedbed(1, "exec", "--seeds", "1", "--no-shrink", "--json",
+                                              "--", *command.split())["run"]
                 found = [run[field] for field in ("process_end", "test", "exception", "site")]
                 self.assertEqual(found, identity, run["stdout"] + run["stderr"])
 

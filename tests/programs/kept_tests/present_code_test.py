@@ -1,11 +1,11 @@
 """The verbs agree about each reproducer, and `regress` and `test` judge the present code."""
 
-import json
 import re
 import shutil
 import unittest
 
-from project import HERE, HUNT, ROOT, ProjectTest
+from harness import ROOT
+from project import HERE, HUNT, ProjectTest
 
 KEPT = "seedbed_reproducers/kv"
 SYNC = ("server.py", 'if "--sync" in sys.argv', "if True")
@@ -32,28 +32,28 @@ class Case(ProjectTest):
         self.take(HERE / "register")
 
     def take(self, folder):
-        shutil.copytree(folder, self.project, dirs_exist_ok=True, copy_function=shutil.copyfile)
+        shutil.copytree(folder, self.folder, dirs_exist_ok=True, copy_function=shutil.copyfile)
 
     def find(self, **variables):
         self.seedbed(1, "test", "kv.textproto", "--seeds", "6", "--no-shrink", "--workers", "1",
                      **variables)
-        (file,) = (self.project / KEPT).iterdir()
+        (file,) = (self.folder / KEPT).iterdir()
         return file
 
     def judged(self, code, *words, **variables):
-        output = self.seedbed(code, "regress", "--json", "--nearby", "2", *words, **variables)
-        (row,) = json.loads(output)["files"]
+        result = self.seedbed(code, "regress", "--json", "--nearby", "2", *words, **variables)
+        (row,) = result["files"]
         return row
 
     def as_test(self, code, scenario="kv.textproto"):
-        output = self.seedbed(code, "test", scenario, "--reproducers", KEPT, "--seeds", "1",
+        result = self.seedbed(code, "test", scenario, "--reproducers", KEPT, "--seeds", "1",
                               "--gaps", "warn", "--json")
-        (replay,) = json.loads(output)["replays"]
+        (replay,) = result["replays"]
         return replay["what"]
 
     def move_project(self):
         """The old checkout stays, with its bug."""
-        self.project = shutil.copytree(self.project, self.place / "clones/another")
+        self.folder = shutil.copytree(self.folder, self.place / "clones/another")
 
 
 class Kinds(Case):
@@ -105,12 +105,12 @@ class Kinds(Case):
         self.seedbed(1, "replay", f"{KEPT}/{file.name}")
         self.take(HERE / "register")
         self.edit("kv.textproto", "server.py", "server.py --sync")
-        (self.project / "a.bundle").unlink()
+        (self.folder / "a.bundle").unlink()
         self.expect_fix()
 
     def test_a_reproducer_of_release_0_4_0(self):
         self.take(ROOT / "tests/released/files-9763bd3c/compose")
-        self.write(f"{KEPT}/notes.repro", (self.project / "notes.repro").read_text())
+        self.write(f"{KEPT}/notes.repro", (self.folder / "notes.repro").read_text())
         self.expect_bug(f"{KEPT}/notes.repro", "compose.yaml")
         self.edit("server.py", "flush=True)", "flush=True); os.sync()")
         self.expect_fix("compose.yaml")
@@ -149,7 +149,7 @@ x-seedbed:
   faults: {{end_ms: 3000, dose: [{{fault: crash, role: kv, slots: 1, odds_percent: 100}}]}}
 """)
         self.seedbed(1, *HUNT, "compose.yaml", "--seeds", "20", "--fail-fast", "--record", KEPT)
-        (self.project / ".env").unlink()
+        (self.folder / ".env").unlink()
         row = self.judged(1)
         self.assertEqual((row["what"][:7], row["scenario_changed"]), ("is back", False))
         self.edit("compose.yaml", "server.py", "server.py --sync")
@@ -174,7 +174,7 @@ class Searches(Case):
                       ["hunt", "--crash-points"],
                       ["hunt", "--crash-points", "--set", "faults.dose[0].slots=0"]):
             with self.subTest(words):
-                gaps = json.loads(self.seedbed(7, *words, "--json", "kv.textproto"))["gap_details"]
+                gaps = self.seedbed(7, *words, "--json", "kv.textproto")["gap_details"]
                 self.assertEqual([gap["kind"] for gap in gaps], ["unnoticed_rollback"])
 
     def test_one_repeat_compares_and_records(self):
@@ -182,7 +182,7 @@ class Searches(Case):
         self.seedbed(1, "exec", "--seeds", "1", "--twice", "1000", "--no-shrink", "--record",
                      "a.repro", "--shared-path", "runs", "--", "sh", "-c", "echo >>runs; false")
         # The hunt's run, its repeat, and the run whose output is shown.
-        self.assertEqual((self.project / "runs").read_text(), "\n" * 3)
+        self.assertEqual((self.folder / "runs").read_text(), "\n" * 3)
 
 
 @unittest.skipUnless(shutil.which("go"), "Go is not installed")
@@ -196,11 +196,11 @@ class Suites(Case):
         self.assertEqual((row["what"][:7], row["test"], row["programs_changed"]),
                          ("is back", "TestCoin", False))
         self.move_project()
-        for binaries in (self.project / KEPT).glob("binary-*"):
+        for binaries in (self.folder / KEPT).glob("binary-*"):
             shutil.rmtree(binaries)
         self.edit("coin/coin_test.go", "< 2", "> 2")
         self.assertEqual(self.judged(0)["what"], "stays fixed")
-        (file,) = (self.project / KEPT).iterdir()
+        (file,) = (self.folder / KEPT).iterdir()
         # Release 0.5.0 did not store the command.
         file.write_text(re.sub(r"(?s)  build \{.*?\}\n", "", file.read_text()))
         self.assertEqual(self.judged(0)["what"], "stays fixed")

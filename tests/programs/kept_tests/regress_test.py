@@ -1,10 +1,10 @@
 """`regress` and reproducers of users' programs."""
 
-import json
 import shutil
 import unittest
 
-from project import BANK, HUNT, PYTHON, RELEASED, ProjectTest
+from harness import PYTHON
+from project import BANK, HUNT, RELEASED, ProjectTest
 
 # A report in text would first shrink the run.
 RECORD = ["run", "kv.textproto", "--seed", "1", "--json", "--record", "regs/a.repro"]
@@ -15,11 +15,11 @@ class Workflow(ProjectTest):
         self.keep("kv.textproto")
         regress = ["regress", "my project/regs", "--nearby", "4"]
         self.edit("server.py", "if sync:", "if True:")
-        fixed = self.seedbed(0, *regress, folder=self.place)
+        fixed = self.seedbed(0, *regress, cwd=self.place)
         self.assertIn("stays fixed", fixed)
         self.assertIn("with the recorded faults and with 4 nearby schedules", fixed)
         self.edit("server.py", "if True:", "if sync:")
-        back = self.seedbed(1, *regress, folder=self.place)
+        back = self.seedbed(1, *regress, cwd=self.place)
         self.assertIn("is back: violation Linearizable", back)
 
     def test_a_fix_that_makes_the_schedule_stale_passes_and_json_says_stale(self):
@@ -38,7 +38,7 @@ class Workflow(ProjectTest):
 
     def test_paths_are_relative_to_the_reproducer(self):
         self.seedbed(1, *RECORD)
-        row = self.regress(1, folder=self.place)
+        row = self.regress(1, cwd=self.place)
         self.assertRegex(row["what"], "^is back: violation Linearizable")
         self.assertFalse(row["changed"])
 
@@ -64,7 +64,7 @@ class Scenarios(ProjectTest):
         self.edit("bank.textproto", "bank.py", "ids.py")
         options = ["--command", f"{PYTHON} 'my project/bank.py'", "--level", "supervised"]
         options += ["--set", "description=it's --set  here"]
-        self.keep("my project/bank.textproto", *options, folder=self.place)
+        self.keep("my project/bank.textproto", *options, cwd=self.place)
         self.assertFalse(self.regress(1)["changed"])
         self.edit("bank.textproto", "operations: 12", "operations: 14")
         row = self.regress(1)
@@ -87,7 +87,7 @@ class Scenarios(ProjectTest):
 
     def test_a_scenario_that_is_gone_is_named(self):
         self.keep("bank.textproto")
-        (self.project / "bank.textproto").unlink()
+        (self.folder / "bank.textproto").unlink()
         row = self.regress(1)
         self.assertRegex(row["what"], "^is back")
         self.assertIn("bank.textproto is gone", row["remark"])
@@ -102,32 +102,32 @@ class Scenarios(ProjectTest):
 class Places(ProjectTest):
     def move_project(self):
         """Returns the earlier place, which then has a copy without the bug."""
-        earlier, self.project = self.project, self.place / "clones/of/it"
-        shutil.copytree(earlier, self.project)
+        earlier, self.folder = self.folder, self.place / "clones/of/it"
+        shutil.copytree(earlier, self.folder)
         (earlier / "switches.py").write_text("HAS_BUG = IS_EDITED = False")
         return earlier
 
     def test_every_verb_finds_the_programs_of_a_clone_from_anywhere(self):
-        name = self.keep(self.project / "bank.textproto", folder="/").name
+        name = self.keep(self.folder / "bank.textproto", cwd="/").name
         earlier = self.move_project()
-        kept = self.project / "regs" / name
+        kept = self.folder / "regs" / name
         self.assertNotIn(self.place.name, kept.read_text().split("# What goes")[1])
-        self.assertIn("the same run", self.seedbed(1, "replay", kept, folder=earlier))
-        self.seedbed(0, "show", kept, folder=earlier)
-        self.assertIn("counts once", self.seedbed(0, "explain", kept, "--time", "1h", folder="/"))
-        small = self.project / "regs/deeper/small.repro"
+        self.assertIn("the same run", self.seedbed(1, "replay", kept, cwd=earlier))
+        self.seedbed(0, "show", kept, cwd=earlier)
+        self.assertIn("counts once", self.seedbed(0, "explain", kept, "--time", "1h", cwd="/"))
+        small = self.folder / "regs/deeper/small.repro"
         small.parent.mkdir()
-        self.seedbed(0, "shrink", kept, "--out", small, folder=earlier)
+        self.seedbed(0, "shrink", kept, "--out", small, cwd=earlier)
         kept.unlink()
-        self.assertFalse(self.regress(1, folder=earlier)["changed"])
+        self.assertFalse(self.regress(1, cwd=earlier)["changed"])
 
     def test_a_reproducer_that_is_copied_to_another_depth_finds_its_programs(self):
         found = self.keep("bank.textproto")
-        deeper = self.project / "regs/a/b"
+        deeper = self.folder / "regs/a/b"
         deeper.mkdir(parents=True)
         shutil.copy(found, self.place)
         found.rename(deeper / found.name)
-        self.assertFalse(self.regress(1, folder="/")["changed"])
+        self.assertFalse(self.regress(1, cwd="/")["changed"])
         self.assertIn("the same run", self.seedbed(1, "replay", self.place / found.name))
 
     def test_directories_checkers_and_templates_move_with_the_project(self):
@@ -136,7 +136,7 @@ class Places(ProjectTest):
         self.write("app/serve.sh", "exec sleep 1000")
         for name, status in (("anytime_idle", 0), ("finally_check", 3)):
             self.write(f"tests/main/{name}", f"#!/bin/sh\nexit {status}\n")
-            (self.project / "tests/main" / name).chmod(0o755)
+            (self.folder / "tests/main" / name).chmod(0o755)
         self.write(
             "scenarios/all.textproto",
             """protocol: "servers" test_template: "../tests"
@@ -147,19 +147,19 @@ class Places(ProjectTest):
         )
         name = self.keep("scenarios/all.textproto").name
         shutil.rmtree(self.move_project())
-        self.seedbed(1, "replay", self.project / "regs" / name, folder="/")
-        self.assertRegex(self.regress(1, folder="/")["what"], "^is back: violation finally_check")
+        self.seedbed(1, "replay", self.folder / "regs" / name, cwd="/")
+        self.assertRegex(self.regress(1, cwd="/")["what"], "^is back: violation finally_check")
         self.edit("tests/main/finally_check", "exit 3", "exit 0")
-        self.regress(0, folder="/")
+        self.regress(0, cwd="/")
 
     def test_a_reproducer_of_an_earlier_release_works_from_its_folder_and_from_others(self):
-        shutil.copy(RELEASED / "kv.repro", self.project / "regs")
-        for folder in (self.project, "/"):
-            self.assertRegex(self.regress(1, folder=folder)["what"], "^is back: .* Linearizable")
+        shutil.copy(RELEASED / "kv.repro", self.folder / "regs")
+        for folder in (self.folder, "/"):
+            self.assertRegex(self.regress(1, cwd=folder)["what"], "^is back: .* Linearizable")
         self.edit("kv.textproto", "/data/log", "/data/log sync")
         self.assertIn("kv.textproto has changed", self.regress(1)["remark"])
         self.edit("server.py", "if sync:", "if True:")
-        self.regress(0, folder="/")
+        self.regress(0, cwd="/")
 
 
 class NoPass(ProjectTest):
@@ -228,7 +228,7 @@ class Bugs(ProjectTest):
         row = self.regress(1, "--record", "again")
         self.assertRegex(row["what"], f"^is back: violation {check}")
         self.assertTrue(row["changed"])
-        replayed = json.loads(self.seedbed(1, "replay", row["reproducer"], "--json"))
+        replayed = self.seedbed(1, "replay", row["reproducer"], "--json")
         self.assertEqual(replayed["trace_hash"], replayed["recorded"]["trace_hash"])
         return row
 

@@ -1,11 +1,11 @@
 """The store of hunts, and the environment of users' programs."""
 
-import json
 import os
 import shutil
 import unittest
 
-from project import HUNT, ROOT, SEEDBED, ProjectTest
+from harness import ROOT, SEEDBED
+from project import HUNT, ProjectTest
 
 # The bank has its bug unless the variable FIXED is set.
 SWITCHES = "import os\nHAS_BUG = not os.environ.get('FIXED')\nIS_EDITED = False\n"
@@ -36,9 +36,9 @@ class Store(ProjectTest):
         for shard in ("1", "2"):
             self.seedbed(0, *BANK, "--shard", f"{shard}/2", "--store", shard, FIXED=shard)
         for _ in range(2):
-            merged = json.loads(self.seedbed(0, "merge", "1", "2", "--into", "all", "--json"))
+            merged = self.seedbed(0, "merge", "1", "2", "--into", "all", "--json")
             self.assertEqual(merged["runs"], 4)
-        self.assertEqual(json.loads(self.seedbed(0, "merge", "all", "--json"))["runs"], 4)
+        self.assertEqual(self.seedbed(0, "merge", "all", "--json")["runs"], 4)
         self.assertFalse(self.hunt(0, *BANK, "--store", "all", FIXED="1"))
 
     def test_a_merge_reports_only_the_last_environment_of_a_store(self):
@@ -55,13 +55,13 @@ class Store(ProjectTest):
         variables["TMPDIR"] = str(self.place / secret)
         variables["PATH"] = f"/{secret}:{os.environ['PATH']}"
         (self.place / secret).mkdir()
-        out = self.project / "out"
+        out = self.folder / "out"
         out.mkdir()
         printed = ""
         for name, seeds in (("kv", "1"), ("bank", "4")):
             files = [f"--{kind}=out/{name}.{kind}" for kind in ("store", "junit", "sarif", "html")]
             hunt = [*HUNT, f"{name}.textproto", "--seeds", seeds, "--record", f"out/{name}"]
-            printed += self.seedbed(1, *hunt, *files, "--pages", "--json", **variables)
+            printed += self.start(*hunt, *files, "--pages", "--json", code=1, **variables).stdout
             (kept,) = (out / name).glob("*.repro")
             printed += self.seedbed(1, "replay", kept, f"--trace=out/{name}.trace", **variables)
             printed += self.seedbed(0, "show", f"out/{name}.trace", **variables)
@@ -74,17 +74,18 @@ class Store(ProjectTest):
     def test_an_installation_names_and_makes_the_folder_of_its_store(self):
         program = self.place / "prefix/bin/seedbed"
         program.parent.mkdir(parents=True)
-        shutil.copy(SEEDBED, program)
+        self.program = shutil.copy(SEEDBED, program)
         (self.place / "prefix/share/seedbed").mkdir(parents=True)
         (self.place / "prefix/share/seedbed/scenarios").symlink_to(ROOT / "scenarios")
         absent = self.place / "absent"
         for state, folder in ((absent, absent), ("relative", self.place / ".local/state")):
-            options = {"program": program, "HOME": str(self.place), "XDG_STATE_HOME": str(state)}
+            options = {"HOME": str(self.place), "XDG_STATE_HOME": str(state)}
             store = folder / "seedbed/hunt.sqlite"
             self.assertIn(f"[{store}]", self.seedbed(0, "help", "hunt", **options))
             self.seedbed(1, *BANK, **options)
             self.assertTrue(store.is_file())
-            self.assertIn("counts once", self.seedbed(0, "list", "findings", "--json", **options))
+            listed = self.start("list findings --json", code=0, **options)
+            self.assertIn("counts once", listed.stdout)
 
 
 if __name__ == "__main__":

@@ -1,15 +1,13 @@
-"""tools/dev/known_bugs passes only if the bug is found and the fixed version is clean.
-
-    SEEDBED=build/release/bin/seedbed python3 tests/programs/known_bugs/benchmark_test.py
-"""
+"""tools/dev/known_bugs passes only if the bug is found and the fixed version is clean."""
 
 import importlib.util
 import os
 import pathlib
-import subprocess
 import tempfile
 import unittest
 import zipfile
+
+from harness import require_supervisor, run
 
 TOOL = pathlib.Path(__file__).resolve().parents[3] / "tools/dev/known_bugs"
 SCENARIO = """protocol: "servers"
@@ -34,6 +32,7 @@ VERSIONS = {
 class Benchmark(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
+        require_supervisor()
         cls.folder = pathlib.Path(cls.enterClassContext(tempfile.TemporaryDirectory()))
         (cls.folder / "s.textproto").write_text(SCENARIO)
         for version, bug in VERSIONS.items():
@@ -45,11 +44,7 @@ class Benchmark(unittest.TestCase):
                 wheel.writestr(f"{about}/RECORD", "")
 
     def expect(self, status, text, *words):
-        ran = subprocess.run([TOOL, *words], env=os.environ | {"XDG_CACHE_HOME": str(self.folder)},
-                             capture_output=True, text=True, check=False)
-        if "need the supervisor" in ran.stderr:
-            self.skipTest("the supervisor cannot run here")
-        self.assertEqual(ran.returncode, status, ran.stdout + ran.stderr)
+        ran = run(status, TOOL, *words, env=os.environ | {"XDG_CACHE_HOME": str(self.folder)})
         self.assertIn(text, ran.stderr if status == 4 else ran.stdout)
 
     def toy(self, faulty, fixed, finding="['durable']"):

@@ -1,22 +1,17 @@
-"""Each library as a client of a real server, and the mistakes that the libraries refuse.
-
-    SEEDBED=build/release/bin/seedbed python3 tests/programs/libraries/servers_test.py [SUITE]
-"""
+"""Each library as a client of a real server, and the mistakes that the libraries refuse."""
 
 import json
 import os
 import pathlib
 import shutil
-import subprocess
 import tempfile
 import textwrap
 import unittest
 import zlib
 
 import clients
+from harness import ROOT, SEEDBED, Folder, require_supervisor, run
 
-SEEDBED = os.path.abspath(os.environ["SEEDBED"])
-ROOT = pathlib.Path(__file__).resolve().parents[3]
 SERVERS = 'protocol: "servers"\n'
 MAELSTROM = 'protocol: "maelstrom"\n'
 IDLE = 'role { name: "kv" command: "sleep 1000" }\n'
@@ -35,6 +30,7 @@ class Project(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls):
+        require_supervisor()
         cls.folder = pathlib.Path(cls.enterClassContext(tempfile.TemporaryDirectory())).resolve()
         for file in cls.library:
             shutil.copy(ROOT / "nodes" / file, cls.folder)
@@ -43,22 +39,17 @@ class Project(unittest.TestCase):
 
     @classmethod
     def write(cls, name, text):
-        (cls.folder / name).parent.mkdir(exist_ok=True)
-        (cls.folder / name).write_text(textwrap.dedent(text))
+        Folder(cls.folder).write(name, text)
 
     @classmethod
     def shell(cls, line):
-        return subprocess.run(line, shell=True, cwd=cls.folder, env=ENVIRONMENT, text=True,
-                              capture_output=True, stdin=subprocess.DEVNULL, check=False)
+        return run(None, "/bin/sh", "-c", line, cwd=cls.folder, env=ENVIRONMENT)
 
     def seedbed(self, verb, scenario, flags):
         self.write("s.textproto", scenario)
         if KEEP_INPUT in scenario:
             flags += " --set options.supervision.shared_path=input.json"
-        ran = self.shell(f"'{SEEDBED}' {verb} s.textproto {flags}")
-        if "need the supervisor" in ran.stderr:
-            self.skipTest(ran.stderr.strip())
-        return ran
+        return self.shell(f"'{SEEDBED}' {verb} s.textproto {flags}")
 
     def verdict(self, scenario, expected, *reasons):
         """Runs the scenario, and returns its log."""

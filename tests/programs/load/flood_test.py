@@ -1,46 +1,35 @@
-"""Endless output ends at the limit of output, and costs little for each line.
-
-    SEEDBED=build/release/bin/seedbed python3 tests/programs/load/flood_test.py [SUITE]
-"""
+"""Endless output ends at the limit of output, and costs little for each line."""
 
 import json
-import os
-import pathlib
 import subprocess
-import tempfile
 import unittest
 
-SEEDBED = os.path.abspath(os.environ["SEEDBED"])
-FOUND, STOPPED, NOT_TESTED = 1, 124, 125
+from harness import FOUND, SeedbedTest
+
+STOPPED = 124
 
 
-class EndlessOutput(unittest.TestCase):
+class EndlessOutput(SeedbedTest):
     def setUp(self):
-        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
-        if self.seedbed("exec", "--", "true").returncode == NOT_TESTED:
-            self.skipTest("the supervisor cannot run here")
-
-    def seedbed(self, *words, stdout=subprocess.DEVNULL):
-        return subprocess.run(
-            [SEEDBED, *words], cwd=self.folder, env={**os.environ, "TMPDIR": str(self.folder)},
-            stdin=subprocess.DEVNULL, stdout=stdout, stderr=subprocess.PIPE, text=True, check=False)
+        super().setUp()
+        self.variables["TMPDIR"] = str(self.folder)
 
     def serve(self, script):
         (self.folder / "s.sh").write_text(script)
         (self.folder / "s.textproto").write_text(
             'protocol: "servers" role { name: "s" command: "sh s.sh" }\n'
             "options { check_health: true }")
-        ran = self.seedbed("run", "s.textproto", "--seed", "1", "--json", stdout=subprocess.PIPE)
-        return json.loads(ran.stdout)
+        return self.json_of("run s.textproto --seed 1")
 
     def test_a_run_of_exec_stops_at_the_limit(self):
         for line in ("y", ""):
-            ran = self.seedbed("exec", "--seed", "1", "--", "yes", line)
+            ran = self.start("exec", "--seed", "1", "--", "yes", line, stdout=subprocess.DEVNULL)
             self.assertEqual(ran.returncode, STOPPED, ran.stderr)
             self.assertIn("more than 256 MiB (--output-limit)", ran.stderr)
 
     def test_a_hunt_finds_the_limit(self):
-        ran = self.seedbed("exec", "--seeds", "1", "--workers", "1", "--no-shrink", "--", "yes")
+        ran = self.start("exec", "--seeds", "1", "--workers", "1", "--no-shrink", "--", "yes",
+                         stdout=subprocess.DEVNULL)
         self.assertEqual(ran.returncode, FOUND, ran.stderr)
         self.assertIn("more than 256 MiB (--output-limit)", ran.stderr)
 

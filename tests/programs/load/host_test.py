@@ -1,7 +1,4 @@
-"""A shortage of the host makes a run inconclusive, and no store keeps that run.
-
-    SEEDBED=build/release/bin/seedbed python3 tests/programs/load/host_test.py [SUITE]
-"""
+"""A shortage of the host makes a run inconclusive, and no store keeps that run."""
 
 import hashlib
 import io
@@ -12,16 +9,14 @@ import shutil
 import subprocess
 import sys
 import tarfile
-import tempfile
 import unittest
+
+from harness import FOUND, INCONCLUSIVE, PASS, PYTHON, SEEDBED, SeedbedTest
 
 sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1] / "images"))
 
 import builder
 
-SEEDBED = os.path.abspath(os.environ["SEEDBED"])
-PASS, FOUND, INCONCLUSIVE = 0, 1, 2
-PYTHON = "/usr/bin/python3 -S"
 GIB = 1 << 30
 ONE_WORKER = ("--seeds", "2", "--workers", "1")
 
@@ -57,20 +52,16 @@ except OSError: pass
 sys.exit(%d)"""
 
 
-class Case(unittest.TestCase):
+class Case(SeedbedTest):
     def setUp(self):
-        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        super().setUp()
         (self.folder / "tmp").mkdir()
+        self.variables |= {"TMPDIR": f"{self.folder}/tmp", "XDG_CACHE_HOME": f"{self.folder}/cache"}
         self.write("servers.textproto", SERVERS)
         self.write("echo.textproto", ECHO)
         self.server(FILL)
         self.node("pass")
-        self.program = SEEDBED
-        if self.run_seed([], "echo")["probes"].get("maelstrom.no_supervisor"):
-            self.skipTest("the supervisor cannot run here")
-
-    def write(self, name, text):
-        (self.folder / name).write_text(text)
+        self.assertFalse(self.run_seed([], "echo")["probes"].get("maelstrom.no_supervisor"))
 
     def server(self, work):
         self.write("app.sh", f"sleep 2; {work} && exec sleep 1000\n")
@@ -78,26 +69,21 @@ class Case(unittest.TestCase):
     def node(self, work):
         self.write("node.py", NODE % work)
 
-    def start(self, host, *words, **options):
+    def start_on(self, host, *words, **options):
         """`host` is the command that runs Seedbed on a poorer machine."""
-        places = {"TMPDIR": str(self.folder / "tmp"), "XDG_CACHE_HOME": str(self.folder / "cache")}
-        ran = subprocess.run(
-            [*host, self.program, *words], cwd=self.folder, env={**os.environ, **places},
-            stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False, **options)
-        self.code = ran.returncode
-        return ran
+        return self.call(*host, self.program, *words, code=None, **options)
 
-    def seedbed(self, host, verb, *words, **options):
-        ran = self.start(host, verb, "--json", *words, **options)
+    def json_on(self, host, verb, *words, **options):
+        ran = self.start_on(host, verb, "--json", *words, **options)
         self.assertTrue(ran.stdout, f"exit code {self.code}: {ran.stderr}")
         return json.loads(ran.stdout)
 
     def run_seed(self, host, name, *words):
-        return self.seedbed(host, "run", f"{name}.textproto", "--seed", "1", *words)
+        return self.json_on(host, "run", f"{name}.textproto", "--seed", "1", *words)
 
     def python(self, host, code, **options):
         words = ["--set", "options.supervision.stall_percent=0", "--", *PYTHON.split(), "-c", code]
-        return self.seedbed(host, "exec", *words, **options)["run"]
+        return self.json_on(host, "exec", *words, **options)["run"]
 
     def expect_shortage(self, finding, remedy):
         text = finding.get("reason") or finding.get("message", "")
@@ -107,11 +93,11 @@ class Case(unittest.TestCase):
 
     def expect_next_hunt_to_run_again(self, host, remedy, name="servers"):
         words = [f"{name}.textproto", *ONE_WORKER, "--store", "hunt.sqlite", "--gaps", "warn"]
-        first = self.seedbed(host, "hunt", *words)
+        first = self.json_on(host, "hunt", *words)
         self.assertEqual((self.code, first["verdicts"]["inconclusive"]), (INCONCLUSIVE, 2))
         self.expect_shortage(first["failures"][0], remedy)
-        self.assertEqual(self.seedbed([], "list", "findings", "--store", "hunt.sqlite"), [])
-        second = self.seedbed([], "hunt", *words)
+        self.assertEqual(self.json_on([], "list", "findings", "--store", "hunt.sqlite"), [])
+        second = self.json_on([], "hunt", *words)
         self.assertEqual((self.code, second["runs_before"]), (PASS, 0))
 
     def in_namespace(self, script):
@@ -142,9 +128,9 @@ class Limits(Case):
         self.expect_shortage(self.run_seed(["prlimit", "--nofile=100"], "servers"), "ulimit -n")
 
     def test_exec_and_test_are_inconclusive(self):
-        self.seedbed(self.SMALL_FILES, "exec", *ONE_WORKER, "--", "sh", "-c", FILL)
+        self.json_on(self.SMALL_FILES, "exec", *ONE_WORKER, "--", "sh", "-c", FILL)
         self.assertEqual(self.code, INCONCLUSIVE)
-        result = self.seedbed(self.SMALL_FILES, "test", "servers.textproto", *ONE_WORKER)
+        result = self.json_on(self.SMALL_FILES, "test", "servers.textproto", *ONE_WORKER)
         self.assertEqual(self.code, INCONCLUSIVE)
         self.assertIn("ulimit -f", result["message"])
 
@@ -206,7 +192,7 @@ class Limits(Case):
         members = {"layer": layer, name: text, "manifest.json": manifest}
         (self.folder / "image.tar").write_bytes(tar(**members))
         self.write("compose.yaml", "services: {app: {image: app, x-seedbed: {image: image.tar}}}")
-        ran = self.start(self.SMALL_FILES, "run", "compose.yaml")
+        ran = self.start_on(self.SMALL_FILES, "run", "compose.yaml")
         self.assertEqual(self.code, INCONCLUSIVE, ran.stderr)
         self.assertIn("ulimit -f", ran.stderr)
         self.assertEqual(os.listdir(self.folder / "cache/seedbed/images"), [])
@@ -276,7 +262,7 @@ class Kills(Case):
         count = "os.system('echo oom_kill $(date +%s%N) >vmstat'); " if counted else ""
         self.node(f"{count}os.kill(os.{victim}(), 9)")
         words = [*ONE_WORKER, "--level", "unmodified", "--store", "none"]
-        return self.seedbed(self.host, "hunt", "echo.textproto", *words)["failures"][0]
+        return self.json_on(self.host, "hunt", "echo.textproto", *words)["failures"][0]
 
     def test_a_killed_node_is_excused_only_if_the_kernel_has_counted_a_kill(self):
         self.assertEqual(self.hunt_with_kill_of("getpid", counted=False)["cause"], "exit")

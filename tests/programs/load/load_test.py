@@ -1,7 +1,4 @@
-"""The limits and costs of programs do not depend on the machine's load.
-
-    SEEDBED=build/release/bin/seedbed python3 tests/programs/load/load_test.py [SUITE]
-"""
+"""The limits and costs of programs do not depend on the machine's load."""
 
 import contextlib
 import json
@@ -10,13 +7,11 @@ import pathlib
 import resource
 import signal
 import subprocess
-import tempfile
 import textwrap
 import time
 import unittest
 
-SEEDBED = os.path.abspath(os.environ["SEEDBED"])
-INCONCLUSIVE = 2
+from harness import INCONCLUSIVE, SeedbedTest, require_supervisor
 
 # An echo node, which calls first() when its first request comes. It cooperates if told to.
 NODE = """
@@ -46,46 +41,46 @@ def additions_in(seconds):
     return int(2_000_000 * seconds / (time.process_time() - before))
 
 
-class Case(unittest.TestCase):
-    def setUp(self):
-        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+class Case(SeedbedTest):
+    needs_supervisor = False  # except at the level "supervised"
 
-    def write(self, name, template, code):
+    def write_program(self, name, template, code):
         body = textwrap.indent(textwrap.dedent(code).strip("\n"), "    ")
         (self.folder / name).write_text(template % body)
 
     def scenario(self, level, code, more="", name="s"):
         """Writes a scenario whose node runs `code` once, or at the level "checker" its checker."""
-        self.write(f"{name}.py", NODE, "pass" if level == "checker" else code)
+        self.write_program(f"{name}.py", NODE, "pass" if level == "checker" else code)
         if level == "checker":
-            self.write("check.py", CHECKER, code)
+            self.write_program("check.py", CHECKER, code)
             more += ' checker { command: "/usr/bin/python3 -S check.py" }'
         self.level = "supervised" if level == "supervised" else "unmodified"
         (self.folder / f"{name}.textproto").write_text(
             f'command: "/usr/bin/python3 -S {name}.py {level}" servers: 1 '
             f'workload {{ kind: "echo" operations: 10 }} faults {{ end_ms: 1000 }} {more}')
 
-    def start(self, verb, *words, name="s", cores=None):
+    def begin(self, verb, *words, name="s", cores=None):
         seeds = ["--seed", "1"] if verb == "run" else ["--workers", "1"]
-        process = self.enterContext(subprocess.Popen(
-            [SEEDBED, verb, f"{name}.textproto", "--level", self.level, "--json", *seeds, *words],
-            cwd=self.folder, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, text=True,
-            preexec_fn=cores and (lambda: os.sched_setaffinity(0, cores))))
+        if self.level == "supervised":
+            require_supervisor()
+        process = self.enterContext(self.spawn(
+            verb, f"{name}.textproto", "--level", self.level, "--json", *seeds, *words,
+            stderr=None, preexec_fn=cores and (lambda: os.sched_setaffinity(0, cores))))
         self.addCleanup(process.kill)
         return process
 
     def result_of(self, process):
         result = json.loads(process.communicate()[0])
         self.code = process.returncode
-        if self.level == "supervised" and result["probes"].get("maelstrom.no_supervisor"):
-            self.skipTest("the supervisor cannot run here")
+        if self.level == "supervised":
+            self.assertFalse(result["probes"].get("maelstrom.no_supervisor"))
         return result
 
     def run_it(self, *words, **options):
-        return self.result_of(self.start("run", *words, **options))
+        return self.result_of(self.begin("run", *words, **options))
 
     def hunt(self, *words):
-        return self.result_of(self.start("hunt", *words))
+        return self.result_of(self.begin("hunt", *words))
 
     def expect(self, result, verdict, *parts):
         self.assertEqual(result["verdict"], verdict, result.get("reason"))
@@ -126,14 +121,14 @@ class Starved(Case):
                 idle = self.run_it()
                 # The first run of a process is a rehearsal, whose verdict does not count.
                 self.orders.write(b"-s")
-                starved = self.stop_for_longer_than(limit_ms, self.start("run"))
+                starved = self.stop_for_longer_than(limit_ms, self.begin("run"))
                 self.expect(starved, "pass")
                 self.assertEqual((self.code, starved["trace_hash"]), (0, idle["trace_hash"]))
 
     def test_a_hunt_waits_for_a_run_that_gets_no_processor(self):
         self.orders.write(b"s")
         self.scenario("cooperative", "stop_if_asked()")
-        hunt = self.start("hunt", "--seeds", "1", "--twice", "0", "--store", "none",
+        hunt = self.begin("hunt", "--seeds", "1", "--twice", "0", "--store", "none",
                           "--run-timeout", "1s")
         self.assertEqual(self.stop_for_longer_than(1000, hunt)["verdicts"]["pass"], 1)
 
@@ -304,8 +299,9 @@ class Costs(Case):
     def test_grandchildren_and_kept_processes_count(self):
         """Nobody waits for these, so the node notes its own time as the reference."""
         self.scenario("cooperative", "pass")
-        self.write("s.py", NODE.replace('{"sim": {}}', '{"sim": {"restart": "kept" in sys.argv}}')
-                   .replace("first(); first = lambda: None", "first()"), """
+        self.write_program("s.py",
+                           NODE.replace('{"sim": {}}', '{"sim": {"restart": "kept" in sys.argv}}')
+                           .replace("first(); first = lambda: None", "first()"), """
             before = time.process_time()
             sum(range(900_000))
             with open("times", "a") as file: print(time.process_time() - before, file=file)""")

@@ -1,15 +1,9 @@
-"""The loader's defaults through the command line.
+"""The loader's defaults through the command line."""
 
-    SEEDBED=build/release/bin/seedbed python3 tests/programs/loader/loader_test.py [SUITE]
-"""
-
-import pathlib
-import sys
 import unittest
 
-sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1] / "compose"))
-
-from compose_test import FOUND, PASS, Case
+from compose_harness import ComposeTest
+from harness import FOUND, PASS
 
 SLEEPERS = """
     services:
@@ -54,7 +48,7 @@ UNSYNCED_FIRST_START = """
     """
 
 
-class Settings(Case):
+class Settings(ComposeTest):
     def test_a_bound_in_a_setting_keeps_the_power_on(self):
         self.write("compose.yaml", SLEEPERS)
 
@@ -80,7 +74,7 @@ class Settings(Case):
                      "--sweep=options.kit.workload=set,queue")
 
 
-class Disks(Case):
+class Disks(ComposeTest):
     def test_a_compose_file_without_http_gets_ext4(self):
         self.write("compose.yaml", UNSYNCED_FOLDER)
         self.seedbed(PASS, "run", "compose.yaml", "--seed=2")

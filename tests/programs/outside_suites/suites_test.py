@@ -16,8 +16,11 @@ import subprocess
 import sys
 import tempfile
 
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "harness"))
+
+from harness import IS_FULL_SUITE, SEEDBED
+
 HERE = pathlib.Path(__file__).resolve().parent
-SEEDBED = os.path.abspath(os.environ["SEEDBED"])
 SKIPPED = 77
 ENVIRONMENT = {"PATH": f"/usr/sbin:/usr/bin:{os.environ['PATH']}", "LANG": "C.UTF-8"}
 LIMITS = [line.split()[0] for line in (HERE / "limits.txt").read_text().splitlines()
@@ -131,7 +134,7 @@ def is_declared(test):
 
 def main():
     kind = {"cpython": CPythonModule, "go": GoPackage}[sys.argv[1]]
-    if not os.environ.get("SEEDBED_FULL"):
+    if not IS_FULL_SUITE:
         print("only tools/test --full runs outside suites")
         return SKIPPED
     if not kind.IS_INSTALLED:

@@ -1,7 +1,4 @@
-"""Correct services that speak HTTP in their own ways, counts, and refused writes.
-
-    SEEDBED=build/release/bin/seedbed python3 tests/programs/provoking/dialects_test.py [SUITE]
-"""
+"""Correct services that speak HTTP in their own ways, counts, and refused writes."""
 
 import http.client
 import io
@@ -10,10 +7,15 @@ import pathlib
 import re
 import shutil
 import subprocess
+import sys
 import types
 import unittest
 
-from http_test import FOUND, INCONCLUSIVE, PASS, PYTHON, REFUSED, Case
+from compose_harness import ComposeTest
+from harness import FOUND, INCONCLUSIVE, PASS, PYTHON, REFUSED, ROOT
+
+sys.path.insert(1, str(ROOT / "nodes/python/http_kit"))
+
 from seedbed_http_client import Reply
 
 NOTES = {"service": "api:8000", "model": "multiset", "write": 'POST /notes {"text": "{value}"}',
@@ -22,7 +24,7 @@ STOCK = {"service": "api:8000", "model": "counter", "write": 'POST /take {"amoun
          "read": "GET /stock -> $.taken", "idempotent": False}
 
 
-class Declared(Case):
+class Declared(ComposeTest):
     def declare(self, program, argument, http):
         shutil.copy(pathlib.Path(__file__).with_name(program), self.folder)
         self.write("compose.yaml", json.dumps({
@@ -112,8 +114,7 @@ class Counts(Declared):
                 self.assertNotRegex(traffic, r"-> client")
 
     def details(self):
-        return " ".join(self.seedbed(FOUND, "run", "compose.yaml", "--seed", "1", "--once",
-                                     "--details").split())
+        return self.one_line(FOUND, "run", "compose.yaml", "--seed", "1", "--once", "--details")
 
     def test_a_refused_write_has_failed(self):
         self.declare("stock.py", "limit", STOCK)

@@ -1,14 +1,11 @@
-"""The default faults, aimed power cuts, and what a pass says about the bugs that had no chance.
-
-    SEEDBED=build/release/bin/seedbed python3 tests/programs/provoking/faults_test.py [SUITE]
-"""
+"""The default faults, aimed power cuts, and what a pass says about the bugs that had no chance."""
 
 import json
 import unittest
 
-from http_test import FOUND, ONE_CRASH, PASS, PYTHON, Service
+from harness import FOUND, INCOMPLETE, PASS, PYTHON
+from http_test import ONE_CRASH, Service
 
-INCOMPLETE = 7
 # Each client asks a random server, and each server greets the other.
 ECHO = """
     import socket, sys
@@ -102,7 +99,7 @@ class AimedCuts(Service):
         self.declare("early_answer", idempotent=False, more={"limits": {"look_again_ms": 0}})
         self.hunt(PASS, "--seeds", "1")
         self.hunt(FOUND, "--explorer", "auto", "--seeds", "1", "--record", "found")
-        report = " ".join(self.seedbed(FOUND, "replay", *self.folder.glob("found/*.repro")).split())
+        report = self.one_line(FOUND, "replay", *self.folder.glob("found/*.repro"))
         self.assertRegex(report, r"of /data/log; .* answered c\d at .* before an fsync of the file")
         self.assertIn("the same run", report)
 

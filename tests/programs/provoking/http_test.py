@@ -1,7 +1,4 @@
-"""Declared HTTP operations.
-
-    SEEDBED=build/release/bin/seedbed python3 tests/programs/provoking/http_test.py [SUITE]
-"""
+"""Declared HTTP operations."""
 
 import contextlib
 import json
@@ -12,19 +9,19 @@ import sys
 import unittest
 from urllib.parse import parse_qsl, unquote
 
-sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1] / "compose"))
+from compose_harness import ComposeTest
+from harness import FOUND, INCONCLUSIVE, PASS, PYTHON, REFUSED
+
 sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[3] / "nodes/python/http_kit"))
 
-from compose_test import FOUND, INCONCLUSIVE, PASS, REFUSED, Case
 from seedbed_http_request import Mistake, Request, json_path
 
-PYTHON = "/usr/bin/python3 -S"
 WRITE = 'POST /{key} {"request": "{uuid}", "value": {value}}'
 READS = {"set": "GET /{key} -> $.items[*].value", "register": "GET /{key} -> $.items[0].value"}
 ONE_CRASH = {"end_ms": 4000, "dose": {"fault": "crash", "odds_percent": 100, "duration_ms": 200}}
 
 
-class Service(Case):
+class Service(ComposeTest):
     def declare(self, switches="", more=None, replicas=1, **fields):
         shutil.copy(pathlib.Path(__file__).with_name("notes.py"), self.folder)
         http = {"service": "Notes:8000", "model": "multiset", "write": WRITE, "idempotent": True,

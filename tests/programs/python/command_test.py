@@ -2,10 +2,10 @@
 
 import json
 import os
-import subprocess
 import sys
 from xml.etree import ElementTree
 
+import harness
 import pytest
 
 MAIN = """
@@ -35,10 +35,9 @@ def seedbed(project, monkeypatch):
     monkeypatch.setenv("PATH", f"{os.path.dirname(sys.executable)}:{os.environ['PATH']}")
 
     def run(*options, code, scenario=f"{project.folder.name}/it.textproto"):
-        command = [os.environ["SEEDBED"], "test", scenario, "--workers=1", *options]
-        ended = subprocess.run(command, cwd=project.folder.parent, capture_output=True, text=True)
-        assert ended.returncode == code, ended.stdout + ended.stderr
-        return json.loads(ended.stdout) if "--json" in options else ended.stdout + ended.stderr
+        ended = harness.run(code, harness.SEEDBED, "test", scenario, "--workers=1", *options,
+                            cwd=project.folder.parent)
+        return json.loads(ended.stdout) if "--json" in options else ended.output
 
     return run
 

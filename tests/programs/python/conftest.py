@@ -1,12 +1,15 @@
 """The fixture `project`: a folder in which a test writes files and runs pytest, as a user does."""
 
-import os
-import subprocess
 import sys
 import textwrap
+from pathlib import Path
 from xml.etree import ElementTree
 
 import pytest
+
+sys.path.append(str(Path(__file__).resolve().parents[2] / "harness"))
+
+from harness import SEEDBED, run
 
 # A counter that forgets its value in a crash, unless it is `durable`.
 COUNTER = """
@@ -61,13 +64,8 @@ class Project:
         """
         command = [sys.executable, "-m", "pytest", "-p", "pytest_seedbed.plugin", "-q"]
         command += [f"--basetemp={self.folder.parent / 'temporary'}", "--seedbed-workers=1"]
-        command += [f"--seedbed-command={os.environ['SEEDBED']}", "--seedbed-shrink-time=1ms"]
-        ended = subprocess.run(
-            [*command, *arguments], cwd=cwd or self.folder, capture_output=True, text=True
-        )
-        output = ended.stdout + ended.stderr
-        assert ended.returncode == code, output
-        return output
+        command += [f"--seedbed-command={SEEDBED}", "--seedbed-shrink-time=1ms"]
+        return run(code, *command, *arguments, cwd=cwd or self.folder).output
 
     def failures(self, *arguments):
         """Runs pytest, and returns the message of each test that has failed, by its name."""

@@ -1,9 +1,8 @@
 """Records reach checks and checkers unchanged, and the guide quotes the example as it is."""
 
 import re
-from pathlib import Path
 
-ROOT = Path(__file__).parents[3]
+from harness import ROOT
 
 
 def test_records_reach_a_checker_although_the_programs_print(project):

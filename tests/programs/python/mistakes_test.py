@@ -13,11 +13,11 @@ from pathlib import Path
 from typing import NamedTuple
 
 import pytest
+from harness import IS_FULL_SUITE, SEEDBED, require_supervisor, run
 
 HERE = Path(__file__).parent
 COMMAND, PYTEST, GO = "command", "pytest", "go"
 ALL, PYTHON, TESTS = (COMMAND, PYTEST, GO), (COMMAND, PYTEST), (PYTEST, GO)
-FULL = os.environ.get("SEEDBED_FULL") == "1"
 # With these settings each seed has a crash, and the crash loses all that was not synced.
 SETTINGS = [
     "faults.dose[0].odds_percent=100",
@@ -93,22 +93,23 @@ def go_test(tmp_path_factory):
 @pytest.fixture
 def run_workload(request, tmp_path):
     """Returns the exit code, and the output on one line."""
+    require_supervisor()
 
-    def run(front_end, mistake):
+    def run_in(front_end, mistake):
         folder = shutil.copytree(HERE / "mistakes", tmp_path / "project")
-        seedbed, settings = os.environ["SEEDBED"], [*SETTINGS, *mistake.settings]
+        settings = [*SETTINGS, *mistake.settings]
         if front_end == COMMAND:
             scenario = folder / "workload.textproto"
             if mistake.name == "no_check":
                 scenario.write_text(scenario.read_text().replace("checker {", "# checker {"))
-            command = [seedbed, "hunt", scenario.name, "--seeds=2", "--workers=1", "--store=none"]
+            command = [SEEDBED, "hunt", scenario.name, "--seeds=2", "--workers=1", "--store=none"]
             command += [*mistake.options, *(f"--set={setting}" for setting in settings)]
         elif front_end == PYTEST:
             command = [sys.executable, "-m", "pytest", "-p", "pytest_seedbed.plugin", "workload.py"]
-            command += [f"--seedbed-command={seedbed}", f"--basetemp={tmp_path / 'temporary'}"]
+            command += [f"--seedbed-command={SEEDBED}", f"--basetemp={tmp_path / 'temporary'}"]
             command += ["--seedbed-workers=1", "--seedbed-shrink-time=1ms"]
         else:
-            command = [request.getfixturevalue("go_test"), f"-seedbed.command={seedbed}"]
+            command = [request.getfixturevalue("go_test"), f"-seedbed.command={SEEDBED}"]
             command += ["-seedbed.workers=1", "-seedbed.shrink-time=1ms"]
         variables = {
             **os.environ,
@@ -116,13 +117,10 @@ def run_workload(request, tmp_path):
             "SETTINGS": json.dumps(settings),
             "PATH": f"{Path(sys.executable).parent}:{os.environ['PATH']}",
         }
-        ended = subprocess.run(command, cwd=folder, env=variables, capture_output=True, text=True)
-        output = " ".join((ended.stdout + ended.stderr).split())
-        if "need the supervisor" in output:
-            pytest.skip("real servers need the supervisor, which cannot run here")
-        return ended.returncode, output
+        ended = run(None, *command, cwd=folder, env=variables)
+        return ended.returncode, ended.text
 
-    return run
+    return run_in
 
 
 @pytest.mark.parametrize("front_end", ALL)
@@ -137,7 +135,7 @@ def test_the_correct_workload_passes_without_a_warning(run_workload, front_end):
         pytest.param(front_end, mistake, id="-".join([front_end, mistake.name, *mistake.options]))
         for mistake in MISTAKES
         for front_end in mistake.front_ends
-        if FULL or front_end not in mistake.only_if_full
+        if IS_FULL_SUITE or front_end not in mistake.only_if_full
     ],
 )
 def test_a_mistake_fails_and_is_named(run_workload, front_end, mistake):

@@ -1,7 +1,4 @@
-"""What Seedbed tells of a program: refused calls, crashes, --strace, and its user and machine.
-
-    SEEDBED=build/release/bin/seedbed python3 tests/programs/real_servers/reports_test.py [SUITE]
-"""
+"""What Seedbed tells of a program: refused calls, crashes, --strace, and its user and machine."""
 
 import json
 import shutil
@@ -25,13 +22,9 @@ input()
 
 
 class Programs(Case):
-    def setUp(self):
-        super().setUp()
-        self.start(IDLE + CALM)  # skips the test where the supervisor cannot run
-
     def on_stdin(self, command, expected, reason=""):
         self.write("n.textproto", f"command: '{command}' servers: 1 workload {{ kind: 'echo' }}")
-        ran = self.seedbed("run", "n.textproto", "--seed", "1", "--level", "supervised", "--json")
+        ran = self.start("run", "n.textproto", "--seed", "1", "--level", "supervised", "--json")
         self.result = json.loads(ran.stdout)
         self.assertEqual(self.result["verdict"], expected, self.result["reason"])
         self.assertIn(reason, self.result["reason"])
@@ -41,7 +34,7 @@ class RefusedCalls(Programs):
     def test_a_failure_after_a_refusal_is_inconclusive_also_in_its_trace(self):
         self.write("s.py", HEAD + REFUSED + "os._exit(1)")
         self.verdict(SERVER + CALM, "inconclusive", LEAD)
-        for ran in self.start(SERVER + CALM, "--trace", "t"), self.seedbed("check", "t"):
+        for ran in self.run_scenario(SERVER + CALM, "--trace", "t"), self.start("check", "t"):
             self.assertEqual(ran.returncode, 2)
             self.assertIn(LEAD, " ".join(ran.stdout.split()))
 
@@ -111,7 +104,7 @@ os.write(file, b'a"\n\x1b'); os.pread(file, 9, 0); os.writev(file, [b"x" * 99])
 call(87, b"/absent"); call(87, 1); call(999)
 _socket.socket().connect_ex(("127.0.0.1", 81))
 time.sleep(2)""")
-        self.log = self.start(SERVER + CALM, "--strace", "n1").stderr
+        self.log = self.run_scenario(SERVER + CALM, "--strace", "n1").stderr
         for text in (
             'openat(AT_FDCWD, "/data/f", O_RDWR|O_CREAT|O_CLOEXEC, 0600) = 3',
             r'write(3, "a\"\n\x1b", 4) = 4',
@@ -129,10 +122,10 @@ time.sleep(2)""")
         self.assertAlmostEqual(waited, 2, delta=0.1)
 
     def test_runs_and_replays_show_the_same_calls_and_keep_their_hash(self):
-        plain = self.start(IDLE + CALM, "--json", "--trace", "t", "--record", "r")
+        plain = self.run_scenario(IDLE + CALM, "--json", "--trace", "t", "--record", "r")
         shown = set()
         for words in ["run", "s.textproto", "--seed", "1"], ["replay", "t"], ["replay", "r"]:
-            ran = self.seedbed(*words, "--json", "--strace", "c2")
+            ran = self.start(*words, "--json", "--strace", "c2")
             self.assertEqual(json.loads(ran.stdout)["trace_hash"],
                              json.loads(plain.stdout)["trace_hash"])
             self.assertEqual(ran.stderr.count("exit_group"), 1)
@@ -142,17 +135,17 @@ time.sleep(2)""")
 
     def test_a_node_without_a_program_is_an_error(self):
         for ran, text in (
-            (self.start(IDLE + CALM, "--strace", "n9"), "choose one of n1, c2"),
-            (self.seedbed("run", "maelstrom/echo", "--strace", "n1"), "runs none"),
+            (self.run_scenario(IDLE + CALM, "--strace", "n9"), "choose one of n1, c2"),
+            (self.start("run", "maelstrom/echo", "--strace", "n1"), "runs none"),
         ):
             self.assertEqual(ran.returncode, 4)
             self.assertIn(text, ran.stderr)
 
     def test_the_calls_are_listed(self):
-        rows = json.loads(self.seedbed("list", "syscalls", "--json").stdout)
+        rows = json.loads(self.start("list", "syscalls", "--json").stdout)
         self.assertIn({"syscall": "close", "number": 3, "support": "supported", "note": ""}, rows)
-        self.assertRegex(self.seedbed("list", "syscalls", "SEEK_HOLE").stdout, "lseek +partial")
-        self.assertIn("syscalls", self.seedbed("completion", "--words", "list", "").stdout)
+        self.assertRegex(self.start("list", "syscalls", "SEEK_HOLE").stdout, "lseek +partial")
+        self.assertIn("syscalls", self.start("completion", "--words", "list", "").stdout)
 
 
 class Machines(Case):
@@ -169,7 +162,7 @@ class Machines(Case):
             ('user { role: "s" }', "give an id"),
             ('user { role: "s" id: 4294967295 }', "give an id"),
         ):
-            ran = self.start(f"options {{ {users} }}" + IDLE + CALM)
+            ran = self.run_scenario(f"options {{ {users} }}" + IDLE + CALM)
             self.assertEqual(ran.returncode, 4)
             self.assertIn(text, ran.stderr)
 

@@ -1,19 +1,14 @@
-"""The protocol `servers`, as a user meets it on the command line.
-
-    SEEDBED=build/release/bin/seedbed python3 tests/programs/real_servers/servers_test.py [SUITE]
-"""
+"""The protocol `servers`, as a user meets it on the command line."""
 
 import json
-import os
 import pathlib
 import re
 import shutil
 import subprocess
-import tempfile
-import textwrap
 import unittest
 
-SEEDBED = os.path.abspath(os.environ["SEEDBED"])
+from harness import SeedbedTest
+
 IDLE = 'role { name: "s" command: "sleep 1000" }\n'
 SHORT = "limits { progress_ms: 2000 settle_ms: 0 }\n"
 # A client whose only work is to let the run be judged.
@@ -39,28 +34,18 @@ def listings(page):
     return re.findall(r"(?s)```(?:textproto|python|yaml)\n(.*?)```", text)
 
 
-class Case(unittest.TestCase):
+class Case(SeedbedTest):
     def setUp(self):
-        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        super().setUp()
         self.write("judge.sh", JUDGE_SCRIPT)
 
-    def write(self, name, text):
-        (self.folder / name).write_text(textwrap.dedent(text))
-
-    def seedbed(self, *words):
-        ran = subprocess.run([SEEDBED, *words], cwd=self.folder, capture_output=True, text=True,
-                             stdin=subprocess.DEVNULL, check=False)
-        if "need the supervisor" in ran.stderr:
-            self.skipTest(ran.stderr.strip())
-        return ran
-
-    def start(self, scenario, *words):
+    def run_scenario(self, scenario, *words):
         self.write("s.textproto", 'protocol: "servers"\n' + scenario)
-        return self.seedbed("run", "s.textproto", "--seed", "1", *words)
+        return self.start("run", "s.textproto", "--seed", "1", *words)
 
     def verdict(self, scenario, expected, reason=""):
         """Runs the scenario, and keeps its result and its log."""
-        ran = self.start(scenario, "--json", "--set", "options.show_stderr=true")
+        ran = self.run_scenario(scenario, "--json", "--set", "options.show_stderr=true")
         self.assertTrue(ran.stdout.startswith("{"), ran.stderr)
         self.result, self.log = json.loads(ran.stdout), ran.stderr
         self.assertEqual(self.result["verdict"], expected, ran.stdout + ran.stderr)
@@ -213,7 +198,7 @@ class Refusals(Case):
             (IDLE + "history {} options { lost_writes { fault: 'crush' before_ms: 1 } }", "crush"),
         ]:
             with self.subTest(scenario):
-                ran = self.start(scenario)
+                ran = self.run_scenario(scenario)
                 self.assertEqual((ran.returncode, ran.stdout), (4, ""))
                 self.assertIn(message, ran.stderr)
 
@@ -278,29 +263,29 @@ class Records(Case):
                            "touch /data/lock; echo serves; exec sleep 1000\n")
 
     def test_a_report_shows_the_logs_beside_the_faults(self):
-        report = self.start(self.SCENARIO, "--keep-files", "kept", "--details").stdout
+        report = self.run_scenario(self.SCENARIO, "--keep-files", "kept", "--details").stdout
         logs = report[report.index("What the nodes logged"):]
         self.assertRegex(logs, r"(?s)serves.*3\.\d+ s +== kill begins.*n\d +the lock is stale")
         self.assertEqual([path.read_text() for path in self.folder.glob("kept/n2/**/f")], ["n2"])
 
     def test_a_reproducer_shrinks_replays_and_notices_another_program(self):
-        self.start(self.SCENARIO, "--record", "whole.repro")
-        self.seedbed("shrink", "whole.repro", "--out", "small.repro", "--time", "1h")
+        self.run_scenario(self.SCENARIO, "--record", "whole.repro")
+        self.start("shrink", "whole.repro", "--out", "small.repro", "--time", "1h")
         small = (self.folder / "small.repro").read_text()
         self.assertEqual(small.count("  fault {"), 1, small)
         self.assertRegex(small, r'project { name: "s.sh" digest: "\w{12}" }')
-        replayed = self.seedbed("replay", "small.repro").stdout
+        replayed = self.start("replay", "small.repro").stdout
         self.assertIn("the same run, event by event", replayed)
         self.assertNotIn("changed", replayed)
         self.write("s.sh", "exec sleep 1000\n")
-        self.assertIn("have changed: s.sh", self.seedbed("replay", "small.repro").stdout)
+        self.assertIn("have changed: s.sh", self.start("replay", "small.repro").stdout)
 
     def test_a_hunt_continues_from_its_store_until_the_program_changes(self):
         self.write("s.sh", "exec sleep 1000\n")
         self.write("s.textproto", 'protocol: "servers"\n' + self.SCENARIO)
 
         def hunt(*words):
-            ran = self.seedbed("hunt", "s.textproto", "--seeds", "1..3", "--workers", "1", *words)
+            ran = self.start("hunt", "s.textproto", "--seeds", "1..3", "--workers", "1", *words)
             self.assertEqual(ran.returncode, 0, ran.stdout + ran.stderr)
             return ran.stdout
 
@@ -317,12 +302,12 @@ class Records(Case):
         self.write("buyer.py", buyer)
         self.write("fake_payments.py", payments)
         self.write("compose.yaml", compose + hosts)
-        ran = self.seedbed("hunt", "compose.yaml", "--seeds", "10", "--fail-fast", "--workers", "1",
-                           "--twice", "0")
+        ran = self.start("hunt", "compose.yaml", "--seeds", "10", "--fail-fast", "--workers", "1",
+                         "--twice", "0")
         self.assertIn("never logged: charged twice: ", ran.stdout, ran.stderr)
         self.write("shop.py", shop.replace("    for _ in", fix + "    for _ in"))
         seed = re.search(r"seed (\d+)", ran.stdout)[1]
-        ran = self.seedbed("run", "compose.yaml", "--seed", seed)
+        ran = self.start("run", "compose.yaml", "--seed", seed)
         self.assertEqual(ran.returncode, 0, ran.stdout + ran.stderr)
 
 
@@ -334,7 +319,7 @@ class Etcd(Case):
 
     def expect_passes_twice(self, scenario, seeds):
         for seed in seeds:
-            ran = self.seedbed("run", scenario, "--seed", str(seed), "--twice", "--json")
+            ran = self.start("run", scenario, "--seed", str(seed), "--twice", "--json")
             self.assertEqual(ran.returncode, 0, ran.stdout + ran.stderr)
             result = json.loads(ran.stdout)
             self.assertEqual(result["verdict"], "pass")
@@ -357,7 +342,7 @@ class Etcd(Case):
         self.write("user.py", client)
         for scenario in with_kit, with_kit.partition("options {")[0] + own:
             self.write("etcd.textproto", scenario)
-            ran = self.seedbed("run", "etcd.textproto", "--seed", "1")
+            ran = self.start("run", "etcd.textproto", "--seed", "1")
             self.assertEqual(ran.returncode, 0, ran.stdout + ran.stderr)
 
 

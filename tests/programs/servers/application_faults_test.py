@@ -1,20 +1,14 @@
-"""Aimed doses and the faults of applications, through the command line.
-
-    SEEDBED=build/release/bin/seedbed python3 tests/programs/servers/application_faults_test.py
-"""
+"""Aimed doses and the faults of applications, through the command line."""
 
 import json
-import os
 import pathlib
 import re
-import subprocess
-import tempfile
 import textwrap
 import unittest
 
-SEEDBED = os.path.abspath(os.environ["SEEDBED"])
+from harness import FOUND, INCONCLUSIVE, PASS, REFUSED, SeedbedTest
+
 SCENARIOS = pathlib.Path(__file__).resolve().parents[3] / "scenarios"
-PASS, FOUND, INCONCLUSIVE, REFUSED = 0, 1, 2, 4
 IDLE = """
     services:
       api: {command: sleep 999, scale: 3}
@@ -44,30 +38,15 @@ CUSTOMER = """
     """
 
 
-class Case(unittest.TestCase):
-    def setUp(self):
-        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory())).resolve()
-
-    def write(self, name, text):
-        (self.folder / name).write_text(textwrap.dedent(text))
-
+class Case(SeedbedTest):
     def project(self, services, *doses, faults="begin_ms: 1000, end_ms: 4000", more=""):
         listed = ", ".join(f"{{odds_percent: 100, {dose}}}" for dose in doses)
         self.write("compose.yaml", textwrap.dedent(services) +
                    f"x-seedbed:\n  faults: {{{faults}, dose: [{listed}]}}\n  {more}\n")
 
-    def seedbed(self, code, *words):
-        ran = subprocess.run([SEEDBED, *words], cwd=self.folder, text=True, capture_output=True,
-                             stdin=subprocess.DEVNULL, check=False)
-        if "need the supervisor" in ran.stderr:
-            self.skipTest("the supervisor cannot run here")
-        self.assertEqual(ran.returncode, code, ran.stdout + ran.stderr)
-        self.log = ran.stderr
-        return " ".join(ran.stdout.split())
-
     def run_project(self, code, *words):
-        return self.seedbed(code, "run", "compose.yaml", "--seed", "1",
-                            "--set", "options.show_stderr=true", *words)
+        return self.one_line(code, "run", "compose.yaml", "--seed", "1",
+                             "--set", "options.show_stderr=true", *words)
 
     def struck(self, fault):
         return re.findall(rf"== +{fault} begins: ([^,\n]*)", self.log)
@@ -75,11 +54,8 @@ class Case(unittest.TestCase):
     def time_of(self, text):
         return float(re.search(rf"^ *([\d.]+) .*{re.escape(text)}", self.log, re.MULTILINE)[1])
 
-    def assert_in_order(self, *texts):
-        rest = re.sub(" +", " ", self.log)
-        for text in texts:
-            self.assertIn(text, rest, self.log)
-            rest = rest.split(text, 1)[1]
+    def assert_in_order(self, *texts, within=None):
+        super().assert_in_order(*texts, within=re.sub(" +", " ", within or self.log))
 
 
 class Aim(Case):
@@ -137,8 +113,8 @@ class Aim(Case):
         calm = "run", str(SCENARIOS / "raft/calm.textproto"), "--seed", "1", "--json", "--set"
         self.seedbed(REFUSED, *calm, "faults.dose[graceful_stop].slots=1")
         self.assertIn("needs 'protocol: \"servers\"'", self.log)
-        result = self.seedbed(PASS, *calm, "faults.dose[kill].leader=true",
-                              "--set", "faults.dose[kill].odds_percent=100")
+        result = self.one_line(PASS, *calm, "faults.dose[kill].leader=true",
+                               "--set", "faults.dose[kill].odds_percent=100")
         self.assertEqual(json.loads(result)["faults"]["kill"], 1)
 
     def test_faults_follow_the_leader(self):
@@ -176,7 +152,7 @@ class LostReply(Case):
         self.shop(99)
         self.run_project(FOUND, "--record", "twice.repro")
         self.assert_in_order("charged 1", "lost_reply ends", "after ConnectionResetError")
-        self.assertIn("charged twice", self.seedbed(FOUND, "replay", "twice.repro"))
+        self.assertIn("charged twice", self.one_line(FOUND, "replay", "twice.repro"))
         self.run_project(INCONCLUSIVE, "--set", "faults.dose[0].magnitude=0")  # nothing judges it
         self.assertNotIn("charged 2", self.log)
 
@@ -245,10 +221,10 @@ class Commands(Case):
         self.project(self.SERVICES, f'fault: command, role: db, command: "{command}"',
                      more="limits: {settle_ms: 1500}")
         self.assertIn("by n2", self.run_project(FOUND, "--record", "broken.repro"))
-        self.assertIn("by n2", self.seedbed(FOUND, "replay", "broken.repro"))
+        self.assertIn("by n2", self.one_line(FOUND, "replay", "broken.repro"))
         self.seedbed(PASS, "shrink", "broken.repro", "--out", "small.repro", "--workers", "1",
                      "--time", "1h")
-        self.assertIn(">/data/broken", self.seedbed(PASS, "explain", "small.repro", "--time", "1h"))
+        self.assertIn(">/data/broken", self.one_line(PASS, "explain small.repro --time 1h"))
 
     def test_a_command_that_fails_or_hangs_is_reported(self):
         self.project(self.SERVICES, "fault: command, command: test -e /data/nothing")
@@ -277,12 +253,12 @@ class Example(Case):
     def test_each_fault_fires_in_the_scenario_that_shows_it(self):
         faults = "lost_reply", "graceful_stop", "rolling_restart", "command"
         certain = [f"--set=faults.dose[{fault}].odds_percent=100" for fault in faults]
-        result = self.seedbed(PASS, "run", str(SCENARIOS / "servers/example_operations.textproto"),
-                              "--seed", "1", "--json", *certain)
+        result = self.one_line(PASS, "run", str(SCENARIOS / "servers/example_operations.textproto"),
+                               "--seed", "1", "--json", *certain)
         for fault in faults:
             self.assertGreater(json.loads(result)["faults"][fault], 0, fault)
-        result = self.seedbed(PASS, "run", str(SCENARIOS / "servers/example_http.textproto"),
-                              "--seed", "1", "--json")
+        result = self.one_line(PASS, "run", str(SCENARIOS / "servers/example_http.textproto"),
+                               "--seed", "1", "--json")
         self.assertGreater(json.loads(result)["faults"]["http_error"], 0)
 
 

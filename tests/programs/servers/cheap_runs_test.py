@@ -1,18 +1,12 @@
-"""Restarts from templates, early final turns, stretched sleeps, and faults aimed at requests.
-
-    SEEDBED=build/release/bin/seedbed python3 tests/programs/servers/cheap_runs_test.py
-"""
+"""Restarts from templates, early final turns, stretched sleeps, and faults aimed at requests."""
 
 import json
-import os
-import pathlib
 import re
-import subprocess
-import tempfile
 import textwrap
 import unittest
 
-SEEDBED = os.path.abspath(os.environ["SEEDBED"])
+from harness import PASS, SeedbedTest
+
 SCENARIO = """protocol: "servers"
 role { name: "server" command: "/usr/bin/python3 -S server.py" }
 role { name: "client" client: true command: "/usr/bin/python3 -S client.py" }
@@ -38,29 +32,23 @@ def dose(fault):
             "duration_ms { min: 10 max: 20 }}")
 
 
-class Case(unittest.TestCase):
+class Case(SeedbedTest):
     def setUp(self):
-        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        super().setUp()
         (self.folder / "s.textproto").write_text(SCENARIO)
-        self.write(server="time.sleep(99)", client=CLIENT)
+        self.write_programs(server="time.sleep(99)", client=CLIENT)
 
-    def write(self, **programs):
+    def write_programs(self, **programs):
         for name, text in programs.items():
             (self.folder / f"{name}.py").write_text(PRELUDE + textwrap.dedent(text))
 
-    def seedbed(self, line, *settings, code=0):
-        ended = subprocess.run(
-            [SEEDBED, *line.split(), *(f"--set={setting}" for setting in settings)],
-            cwd=self.folder, text=True, capture_output=True, check=False)
-        if "need the supervisor" in ended.stderr:
-            self.skipTest(ended.stderr)
-        self.assertEqual(ended.returncode, code, ended.stdout + ended.stderr)
-        return ended
+    def run_with(self, line, *settings, code=PASS):
+        return self.start(line, sets=settings, code=code)
 
     def said(self, node, *settings, code=0):
         """The virtual time and the words of each say() in a run, which must repeat."""
-        ended = self.seedbed("run s.textproto --seed 1 --twice", "options.show_stderr=true",
-                             *settings, code=code)
+        ended = self.run_with("run s.textproto --seed 1 --twice", "options.show_stderr=true",
+                              *settings, code=code)
         self.report = " ".join(ended.stdout.split())
         self.assertIn("run twice the same", self.report)
         lines = re.findall(rf"(\d+\.\d+) ?s? +{node}\b.*SAID (.*)", ended.stderr)
@@ -69,7 +57,7 @@ class Case(unittest.TestCase):
 
 class Templates(Case):
     def starts(self, server, *settings, fault="kill"):
-        self.write(server=textwrap.dedent(server) + "\ntime.sleep(99)")
+        self.write_programs(server=textwrap.dedent(server) + "\ntime.sleep(99)")
         said = self.said("n1", "role[server].restart_from_template=true", dose(fault), *settings)
         return [words for _, words in said]
 
@@ -128,49 +116,49 @@ class EarlyFinalTurns(Case):
         self.assertEqual(self.finals(), [4.5, 4.5])
 
     def test_they_wait_until_the_servers_are_ready(self):
-        self.write(server='time.sleep(3); os.mkdir("/data/busy"); time.sleep(2.5); '
-                          'os.rmdir("/data/busy"); time.sleep(99)')
+        self.write_programs(server='time.sleep(3); os.mkdir("/data/busy"); time.sleep(2.5); '
+                            'os.rmdir("/data/busy"); time.sleep(99)')
         self.assertEqual(self.finals("role[server].ready=test ! -e /data/busy"), [5.9, 5.9])
 
     def test_they_wait_for_the_normal_turns_of_other_clients(self):
-        self.write(client=CLIENT + """
+        self.write_programs(client=CLIENT + """
             elif sim.name == "c3":
                 time.sleep(6 - time.time() % 60)""")
         self.assertEqual(self.finals("role[client].count=2"), [6.0, 6.0])
 
     def test_they_are_repeated_until_they_succeed(self):
-        self.write(client=CLIENT + """
+        self.write_programs(client=CLIENT + """
                 if time.time() % 60 < 5.2:
                     raise TimeoutError""")
         self.assertEqual(self.finals(), [4.5, 5.0, 5.5, 5.5])
 
     def test_servers_that_never_answer_get_the_usual_time_and_verdict(self):
-        self.write(client=CLIENT + """
+        self.write_programs(client=CLIENT + """
                 raise TimeoutError""")
         self.assertEqual(self.finals(code=1).count(12.0), 2)
         self.assertIn("no operation of any client ended ok", self.report)
 
     def test_a_client_that_leaves_without_an_answer_does_not_pass(self):
-        self.write(client=CLIENT + """
+        self.write_programs(client=CLIENT + """
                 raise TimeoutError
         if turn.final:
             break""")
-        ended = self.seedbed("hunt s.textproto --seeds 2 --store none", "limits.early_final_ms=0",
-                             dose("pause"), code=7)
+        ended = self.run_with("hunt s.textproto --seeds 2 --store none", "limits.early_final_ms=0",
+                              dose("pause"), code=7)
         self.assertIn("client_left", ended.stdout)
 
     def test_a_time_without_effect_or_within_an_excuse_is_refused(self):
-        ended = self.seedbed("run servers/redis_cluster", "limits.early_final_ms=0", code=4)
+        ended = self.run_with("run servers/redis_cluster", "limits.early_final_ms=0", code=4)
         self.assertIn("would excuse the final turns", ended.stderr)
-        ended = self.seedbed("run s.textproto", "limits.early_final_ms=4000", code=4)
+        ended = self.run_with("run s.textproto", "limits.early_final_ms=4000", code=4)
         self.assertIn("choose less than 4000", ended.stderr)
-        ended = self.seedbed("run maelstrom/echo --command cat", "limits.early_final_ms=0", code=4)
+        ended = self.run_with("run maelstrom/echo --command cat", "limits.early_final_ms=0", code=4)
         self.assertIn('protocol: "servers"', ended.stderr)
 
 
 class Sleeps(Case):
     def test_short_sleeps_are_stretched_unless_a_thread_waits_for_the_disk(self):
-        self.write(server="""
+        self.write_programs(server="""
             import ctypes
             def nap():
                 began = time.monotonic()
@@ -190,7 +178,7 @@ class Sleeps(Case):
 
 class AimedFaults(Case):
     def test_auto_interrupts_a_brief_request_that_uniform_seeds_miss(self):
-        self.write(server="""
+        self.write_programs(server="""
             sim.always(not os.path.exists("/data/busy"), "no request was interrupted")
             link = socket.socket(type=socket.SOCK_DGRAM)
             link.bind(("", 7000))
@@ -209,10 +197,10 @@ class AimedFaults(Case):
             """)
         hunt = "hunt s.textproto --seeds 10 --workers 1 --store none --twice 0 --fail-fast --json"
         settings = dose("kill"), "role[server].restart_from_template=true"
-        self.seedbed(hunt, *settings)
-        (found,) = json.loads(self.seedbed(hunt + " --explorer auto", *settings, code=1).stdout)[
+        self.run_with(hunt, *settings)
+        (found,) = json.loads(self.run_with(hunt + " --explorer auto", *settings, code=1).stdout)[
             "failures"]
-        replayed = self.seedbed(f"replay {found['reproducer']}", code=1)
+        replayed = self.run_with(f"replay {found['reproducer']}", code=1)
         self.assertIn("the same run, event by event", replayed.stdout)
 
 

@@ -1,21 +1,14 @@
-"""Changes of membership, corruption that is aimed at files, and the durable first start.
-
-    SEEDBED=build/release/bin/seedbed python3 tests/programs/servers/members_test.py [SUITE]
-"""
+"""Changes of membership, corruption that is aimed at files, and the durable first start."""
 
 import json
-import os
 import pathlib
 import re
 import shutil
-import subprocess
-import tempfile
-import textwrap
 import unittest
 
-SEEDBED = os.path.abspath(os.environ["SEEDBED"])
+from harness import FOUND, INCOMPLETE, PASS, REFUSED, SeedbedTest
+
 HERE = pathlib.Path(__file__).resolve().parent
-PASS, FOUND, INCONCLUSIVE, REFUSED, INCOMPLETE = 0, 1, 2, 4, 7
 HUNT = ("hunt", "s.textproto", "--workers", "1", "--store", "none", "--twice", "0")
 REPLICA = "/usr/bin/python3 -S replica.py"
 STORE = f"""
@@ -39,40 +32,27 @@ def dose(fault, more=""):
     return f'dose {{ fault: "{fault}" odds_percent: 100 {more} }}'
 
 
-class Case(unittest.TestCase):
+class Case(SeedbedTest):
     def setUp(self):
-        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory())).resolve()
+        super().setUp()
         shutil.copy(HERE / "programs/replica.py", self.folder)
-
-    def write(self, name, text):
-        (self.folder / name).write_text(textwrap.dedent(text))
 
     def scenario(self, text, *doses, faults="after_setup: true begin_ms: 1000 end_ms: 5000"):
         self.write("s.textproto",
                    f'protocol: "servers" {text} faults {{ {faults} {" ".join(doses)} }}')
 
-    def seedbed(self, code, *words):
-        ran = subprocess.run([SEEDBED, *words], cwd=self.folder, text=True, capture_output=True,
-                             stdin=subprocess.DEVNULL, check=False)
-        if "need the supervisor" in ran.stderr:
-            self.skipTest("the supervisor cannot run here")
-        self.assertEqual(ran.returncode, code, ran.stdout + ran.stderr)
-        self.log = re.sub(" +", " ", ran.stderr)
-        return " ".join(ran.stdout.split())
+    def start(self, *words, **options):
+        ended = super().start(*words, **options)
+        self.log = re.sub(" +", " ", self.log)
+        return ended
 
     def run_once(self, code, *sets, seed=1, file="s.textproto"):
-        words = [word for one in ("options.show_stderr=true", *sets) for word in ("--set", one)]
-        return json.loads(self.seedbed(code, "run", file, "--seed", str(seed), "--json", *words))
+        return self.json_of("run", file, "--seed", str(seed), code=code,
+                            sets=("options.show_stderr=true", *sets))
 
     def refused(self, text):
         self.seedbed(REFUSED, "run", "s.textproto")
         self.assertIn(text, self.log)
-
-    def assert_in_order(self, *texts):
-        rest = self.log
-        for text in texts:
-            self.assertIn(text, rest, self.log)
-            rest = rest.split(text, 1)[1]
 
     def shrunk(self):
         """The reproducer of the failure of seed 1, which replays."""
@@ -105,7 +85,7 @@ class Members(Case):
     def test_guided_hunts_change_members_from_snapshots(self):
         self.cluster("""count: 2 spares: 1 command: "sleep 99" ready: "true" add_member: "true"
             remove_member: "true" """, dose("add_server"), dose("remove_server"))
-        said = self.seedbed(PASS, *HUNT, "--seeds", "8", "--explorer", "auto")
+        said = self.one_line(PASS, *HUNT, "--seeds", "8", "--explorer", "auto")
         self.assertRegex(said, r"remove_server \([1-9]")
 
     def test_a_spare_runs_only_once_it_is_added_and_gets_the_lists(self):
@@ -145,7 +125,7 @@ class Members(Case):
         self.cluster("""count: 2 spares: 1 command: "sleep 99" join_command: "false"
             add_member: "false" """, dose("add_server"), dose("slow_disk", "slots: 9"))
         self.assertEqual(self.run_once(PASS)["faults"]["add_server"], 0)
-        said = self.seedbed(INCOMPLETE, *HUNT, "--seeds", "2")
+        said = self.one_line(INCOMPLETE, *HUNT, "--seeds", "2")
         self.assertIn("add_server was tried, and never succeeded: `false` exited with status 1",
                       said)
         self.assertIn("no_fault:add_server", said)
@@ -236,8 +216,8 @@ class Files(Case):
         self.assertEqual(self.run_once(PASS)["faults"]["bit_rot"], 0)
         self.assertNotIn("bit_rot begins", self.log)
         self.assertIn("no file matched 'wal/*.log', among big index wal/0/a.log",
-                      self.seedbed(PASS, "run", "s.textproto", "--seed", "1"))
-        self.assertIn("no_fault:bit_rot", self.seedbed(INCOMPLETE, *HUNT, "--seeds", "1"))
+                      self.one_line(PASS, "run", "s.textproto", "--seed", "1"))
+        self.assertIn("no_fault:bit_rot", self.one_line(INCOMPLETE, *HUNT, "--seeds", "1"))
 
     def test_lasting_faults_spare_other_files(self):
         script = """

@@ -1,46 +1,28 @@
 """Debian's Redis in the ready scenarios, with redis-py as the client.
 
-    SEEDBED=build/release/bin/seedbed python3 tests/programs/servers/redis_test.py
-
 A run also depends on the machine's libraries, so a test that needs a loss tries several seeds.
 """
 
 import importlib.util
-import json
-import os
 import pathlib
-import shutil
-import subprocess
-import tempfile
 import unittest
 
-SEEDBED = os.path.abspath(os.environ["SEEDBED"])
+from harness import PASS, SeedbedTest
+
 SCENARIOS = pathlib.Path(__file__).resolve().parents[3] / "scenarios/servers"
 CLIENT = "role[client].command=/usr/bin/python3 redis/client.py"
 
 
-class Redis(unittest.TestCase):
+class Redis(SeedbedTest):
     def setUp(self):
-        program = shutil.which("redis-check-rdb")
-        if program is None or importlib.util.find_spec("redis") is None:
-            self.skipTest("needs the packages redis-tools and python3-redis")
-        # The package redis-server would start a service. Its program is this link into redis-tools.
-        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
-        (self.folder / "redis-server").symlink_to(program)
+        super().setUp()
+        self.require_redis()
+        if importlib.util.find_spec("redis") is None:
+            self.skipTest("needs the package python3-redis")
 
     def run_twice(self, scenario, seed, *settings):
         """Returns the result. `run` exits with 6 if its two runs differ."""
-        words = [SEEDBED, "run", str(scenario), "--seed", str(seed), "--json"]
-        for setting in settings:
-            words += ["--set", setting]
-        ran = subprocess.run(words, capture_output=True, text=True, stdin=subprocess.DEVNULL,
-                             env={**os.environ, "PATH": f"{self.folder}:{os.environ['PATH']}"},
-                             check=False)
-        if "need the supervisor" in ran.stderr:
-            self.skipTest(ran.stderr.strip())
-        self.assertEqual(ran.returncode, 0, ran.stdout + ran.stderr)
-        self.log = ran.stderr
-        result = json.loads(ran.stdout)
+        result = self.seedbed(PASS, "run", scenario, "--seed", str(seed), "--json", sets=settings)
         self.assertGreater(result["operations"]["ok"], 0)
         return result
 

@@ -1,19 +1,14 @@
-"""`--twice` and `replay` compare what programs sent, wrote to files and printed.
-
-    SEEDBED=build/release/bin/seedbed python3 tests/programs/servers/same_bytes_test.py
-"""
+"""`--twice` and `replay` compare what programs sent, wrote to files and printed."""
 
 import json
-import os
 import pathlib
 import re
 import subprocess
-import tempfile
 import textwrap
 import unittest
 
-SEEDBED = os.path.abspath(os.environ["SEEDBED"])
-REPOSITORY = pathlib.Path(__file__).resolve().parents[3]
+from harness import NONDETERMINISM, PASS, ROOT, SeedbedTest, run
+
 ALL = ["events", "sent bytes", "written bytes", "printed bytes"]
 DICE = r"""
 #include <immintrin.h>
@@ -69,7 +64,7 @@ for line in sys.stdin:
     print(json.dumps({"src": message["dest"], "dest": message["src"], "body": body}), flush=True)
 """
 COOPERATIVE_NODE = f"""import os, sys
-sys.path.insert(0, "{REPOSITORY}/nodes/python")
+sys.path.insert(0, "{ROOT}/nodes/python")
 from seedbed import Node
 print("started as", os.getpid(), file=sys.stderr, flush=True)
 node = Node()
@@ -83,9 +78,9 @@ RUN = "run s.textproto --seed 1"
 ECHO = "run maelstrom/echo --seed 1 --set workload.operations=30"
 
 
-class Case(unittest.TestCase):
+class Case(SeedbedTest):
     def setUp(self):
-        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        super().setUp()
         (self.folder / "s.textproto").write_text(SERVERS)
         (self.folder / "server.py").write_text(SERVER)
         (self.folder / "value").write_text("0123456789\n")
@@ -100,14 +95,8 @@ class Case(unittest.TestCase):
         (self.folder / "sender.py").write_text(
             SENDER.format(source=source, statement=textwrap.dedent(statement)))
 
-    def seedbed(self, line, *words, code=0):
-        ended = subprocess.run([SEEDBED, *line.split(), *words], cwd=self.folder, text=True,
-                               capture_output=True, check=False)
-        self.assertEqual(ended.returncode, code, ended.stdout + ended.stderr)
-        return " ".join(ended.stdout.split())
-
-    def comparison(self, line, *words, code=0):
-        return json.loads(self.seedbed(line, *words, "--json", code=code))["comparison"]
+    def comparison(self, *words, code=PASS):
+        return json.loads(self.one_line(code, *words, "--json"))["comparison"]
 
 
 class Twice(Case):
@@ -119,7 +108,7 @@ class Twice(Case):
         self.sender(TCP)
         for line in (f"{RUN} --twice", "hunt s.textproto --seeds 1 --twice 1000 --store none"):
             self.assertIn("other bytes were sent, first in n2's write of 11 bytes to a TCP socket",
-                          self.seedbed(line, code=6))
+                          self.one_line(NONDETERMINISM, line))
 
     def test_each_kind_of_output_is_compared(self):
         for name, statement in OUTPUTS.items():
@@ -129,7 +118,7 @@ class Twice(Case):
 
     def test_the_first_byte_that_differs_is_shown(self):
         self.sender(OUTPUTS["to stderr"])
-        self.assertRegex(self.seedbed(RUN, code=6), r'at byte 500\d one run has "x+\d+')
+        self.assertRegex(self.one_line(NONDETERMINISM, RUN), r'at byte 500\d one run has "x+\d+')
 
     def test_bytes_that_stay_in_pipes_and_devices_are_no_output(self):
         self.sender('open("/dev/null", "wb").write(value)')
@@ -139,31 +128,32 @@ class Twice(Case):
     def test_with_a_shared_path_a_difference_is_a_note(self):
         self.sender(TCP)
         shared = "--set=options.supervision.shared_path=shared"
-        report = self.seedbed(f"{RUN} --trace t --record r", shared)
-        for text in (report, self.seedbed("replay t"), self.seedbed("replay r")):
+        report = self.one_line(PASS, f"{RUN} --trace t --record r", shared)
+        for text in (report, self.one_line(PASS, "replay t"), self.one_line(PASS, "replay r")):
             self.assertRegex(text, "the same events .* note other bytes were sent.* shared_path")
-        self.seedbed("hunt s.textproto --seeds 1 --twice 1000 --store none", shared)
+        self.seedbed(PASS, "hunt s.textproto --seeds 1 --twice 1000 --store none", shared)
 
     def test_stderr_of_a_node_decides_only_under_the_supervisor(self):
         (self.folder / "node.py").write_text(PLAIN_NODE)
         command = "--command=/usr/bin/python3 -S node.py"
-        self.assertIn("to stderr", self.seedbed(ECHO, command, code=6))
+        self.assertIn("to stderr", self.one_line(NONDETERMINISM, ECHO, command))
         watched = self.comparison(ECHO, command, "--set=options.supervision.level=UNMODIFIED")
         self.assertEqual(watched["compared"], ["events", "stderr"])
         self.assertIn("without the supervisor", watched["note"])
 
     def test_replay_of_a_nondeterministic_program_fails(self):
         self.sender(OUTPUTS["to /tmp/private"])
-        self.seedbed(f"{RUN} --trace t --record r", code=6)
+        self.seedbed(NONDETERMINISM, f"{RUN} --trace t --record r")
         for file in "tr":
-            self.assertIn("write of 11 bytes to /tmp/private", self.seedbed("replay", file, code=6))
+            self.assertIn("write of 11 bytes to /tmp/private",
+                          self.one_line(NONDETERMINISM, "replay", file))
 
 
 class HonestPrograms(Case):
     def test_every_kind_of_output_repeats_and_replays(self):
         self.sender("\n".join(OUTPUTS.values()), source="cat value")
         self.assertIn("run twice the same compared " + ", ".join(ALL),
-                      self.seedbed(f"{RUN} --twice --trace t --record r"))
+                      self.one_line(PASS, f"{RUN} --twice --trace t --record r"))
         for file in "tr":
             replayed = self.comparison("replay", file)
             self.assertEqual(replayed["compared"][-3:], ALL[1:])
@@ -177,26 +167,27 @@ class HonestPrograms(Case):
                     compared = self.comparison(f"{ECHO} --trace t", "--command=python3 node.py",
                                                f"--set=options.supervision.level={level}")
                     self.assertEqual(compared["note"] != "", has_note, compared)
-                    self.seedbed("replay t")
+                    self.seedbed(PASS, "replay t")
 
 
 class Records(Case):
     def setUp(self):
         super().setUp()
         self.sender('os.write(2, b"first")\nopen("/tmp/private", "wb").write(value)', "cat value")
-        self.seedbed(f"{RUN} --trace t --record r")
+        self.seedbed(PASS, f"{RUN} --trace t --record r")
 
     def test_a_changed_input_is_named_with_its_first_effect(self):
         (self.folder / "value").write_text("9876543210\n")
         for file in "t", "r":
-            report = self.seedbed("replay", file)
+            report = self.one_line(PASS, "replay", file)
             self.assertIn("were written, first in n2's write of 11 bytes to /tmp/private", report)
             self.assertIn("have changed: value", report)
 
     def test_a_reproducer_without_a_digest_says_so(self):
         file = self.folder / "r"
         file.write_text(re.sub(r"\noutput \{.*?\}", "", file.read_text(), flags=re.DOTALL))
-        self.assertIn("compared events only: the file has no digest", self.seedbed("replay r"))
+        self.assertIn("compared events only: the file has no digest",
+                      self.one_line(PASS, "replay r"))
 
     def test_the_digests_of_stored_files_keep_their_values(self):
         self.assertEqual(re.findall(r"(?:written|printed): (\d+)", (self.folder / "r").read_text()),
@@ -204,10 +195,8 @@ class Records(Case):
 
 
 def setUpModule():
-    ended = subprocess.run([SEEDBED, "exec", "--", "true"], capture_output=True, check=False)
-    fixed = subprocess.run(["setarch", "-R", "true"], capture_output=True, check=False)
-    if ended.returncode != 0 or fixed.returncode != 0:
-        raise unittest.SkipTest("the supervisor cannot run here with fixed addresses")
+    if run(None, "setarch", "-R", "true").returncode != 0:
+        raise unittest.SkipTest("the machine refuses fixed addresses")
 
 
 if __name__ == "__main__":

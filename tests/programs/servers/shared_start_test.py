@@ -1,18 +1,13 @@
-"""Hunts of servers continue from snapshots, and find what they would find without them.
-
-    SEEDBED=build/release/bin/seedbed python3 tests/programs/servers/shared_start_test.py
-"""
+"""Hunts of servers continue from snapshots, and find what they would find without them."""
 
 import json
 import os
-import pathlib
 import signal
-import subprocess
-import tempfile
 import time
 import unittest
 
-SEEDBED = os.path.abspath(os.environ["SEEDBED"])
+from harness import SeedbedTest, unwrapped
+
 SCENARIO = """protocol: "servers"
 role { name: "server" command: "sh server.sh" }
 role { name: "client" client: true command: "sh client.sh" }
@@ -40,24 +35,21 @@ AUTO = ["hunt", "s.textproto", "--explorer", "auto", "--workers", "1", "--store"
 WITHOUT_SNAPSHOTS = ["--set", "options.show_stderr=true"]
 
 
-class SharedStart(unittest.TestCase):
+class SharedStart(SeedbedTest):
+    process_options = {"start_new_session": True}
+
     def setUp(self):
-        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        super().setUp()
         self.temporary = self.folder / "tmp"
         self.temporary.mkdir()
+        self.variables["TMPDIR"] = str(self.temporary)
         for name, text in ("s.textproto", SCENARIO), ("server.sh", SERVER), ("client.sh", CLIENT):
             (self.folder / name).write_text(text)
 
-    def start(self, *words):
-        return subprocess.Popen([SEEDBED, *words], cwd=self.folder, text=True,
-                                env={**os.environ, "TMPDIR": str(self.temporary)},
-                                stdout=subprocess.PIPE, stderr=subprocess.PIPE,
-                                start_new_session=True)
-
-    def seedbed(self, *words):
-        output, errors = self.start(*words).communicate()
-        if "need the supervisor" in errors or "built with a sanitizer" in " ".join(output.split()):
-            self.skipTest("this build or machine has no snapshots")
+    def output_of(self, *words):
+        output = self.start(*words).stdout
+        if "built with a sanitizer" in unwrapped(output):
+            self.skipTest("this build has no snapshots")
         self.assertEqual(self.snapshots(), [])
         return output
 
@@ -72,8 +64,8 @@ class SharedStart(unittest.TestCase):
 
     def test_twenty_runs_share_a_start_and_a_hunt_says_why_they_have_no_snapshot(self):
         hunt = [*AUTO, "--seeds", "24", "--details"]
-        with_snapshots = self.seedbed(*hunt)
-        without = " ".join(self.seedbed(*hunt, *WITHOUT_SNAPSHOTS).split())
+        with_snapshots = self.output_of(*hunt)
+        without = " ".join(self.output_of(*hunt, *WITHOUT_SNAPSHOTS).split())
         self.assertRegex(with_snapshots, "^PASS")
         self.assertNotIn("no snapshot", with_snapshots)
         self.assertIn("show_stderr shows each run from its start (20 times)", without)
@@ -82,32 +74,33 @@ class SharedStart(unittest.TestCase):
 
     def test_a_finding_replays_from_the_start_with_the_same_hash(self):
         for first in range(1, 2000, 100):
-            self.seedbed(*AUTO, "--seeds", f"{first}..{first + 29}", "--fail-fast", "--record",
-                         "found", "--set", "role[client].command=sh client.sh 20")
+            self.output_of(*AUTO, "--seeds", f"{first}..{first + 29}", "--fail-fast", "--record",
+                           "found", "--set", "role[client].command=sh client.sh 20")
             for found in self.folder.glob("found/*.repro"):
                 if found.read_text().count("branch {") == 2:
-                    replayed = json.loads(self.seedbed("replay", str(found), "--json"))
+                    replayed = json.loads(self.output_of("replay", str(found), "--json"))
                     self.assertEqual(replayed["verdict"], "violation")
                     self.assertIn(replayed["trace_hash"], found.read_text())
                     return
         self.fail("no run from a shared start has failed")
 
     def test_the_first_ordinary_run_is_made_twice(self):
-        self.assertEqual(json.loads(self.seedbed(*AUTO, "--seeds", "5", "--json"))["run_twice"], 1)
+        hunt = json.loads(self.output_of(*AUTO, "--seeds", "5", "--json"))
+        self.assertEqual(hunt["run_twice"], 1)
 
     def test_crash_points_end_as_they_do_without_snapshots(self):
         hunt = ["hunt", "s.textproto", "--crash-points"]
-        with_snapshots = self.seedbed(*hunt)
+        with_snapshots = self.output_of(*hunt)
         note = "  some runs had no snapshot: show_stderr shows each run from its start\n"
-        without = self.seedbed(*hunt, *WITHOUT_SNAPSHOTS)
+        without = self.output_of(*hunt, *WITHOUT_SNAPSHOTS)
         self.assertRegex(with_snapshots, r"(?s)pass: \d+ runs.*violation of \w+: \d+ runs")
         self.assertIn(note, without)
         self.assertEqual(with_snapshots, without.replace(note, ""))
 
     def test_a_hunt_that_is_killed_leaves_no_snapshot(self):
-        self.seedbed(*AUTO, "--seeds", "10")  # skips the test where there are no snapshots
+        self.output_of(*AUTO, "--seeds", "10")  # skips the test where there are no snapshots
         for number in signal.SIGINT, signal.SIGKILL:
-            with self.start(*AUTO, "--seeds", "1000") as hunt:
+            with self.spawn(*AUTO, "--seeds", "1000") as hunt:
                 self.wait_until(self.snapshots)
                 os.killpg(hunt.pid, number)
             self.wait_until(lambda: not self.snapshots())

@@ -1,16 +1,9 @@
-"""`auto` gives stalls a share of its time.
+"""`auto` gives stalls a share of its time."""
 
-    SEEDBED=build/release/bin/seedbed python3 tests/programs/servers/stall_share_test.py
-"""
-
-import json
-import os
-import pathlib
-import subprocess
-import tempfile
 import unittest
 
-SEEDBED = os.path.abspath(os.environ["SEEDBED"])
+from harness import PASS, SeedbedTest
+
 SCENARIO = """protocol: "servers"
 role { name: "server" command: "sh server.sh" }
 options { check_health: true supervision { stall_percent: 50 stall_at: "calls" } }
@@ -28,20 +21,13 @@ sleep 99
 """
 
 
-class StallShare(unittest.TestCase):
+class StallShare(SeedbedTest):
     def test_dear_runs_with_stalls_are_rare_but_are_made(self):
-        folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
-        (folder / "s.textproto").write_text(SCENARIO)
-        (folder / "server.sh").write_text(SERVER)
-        environment = {name: value for name, value in os.environ.items() if name != "GOMAXPROCS"}
-        done = subprocess.run(
-            [SEEDBED, "hunt", "s.textproto", "--explorer", "auto", "--workers", "1", "--store",
-             "none", "--seeds", "60", "--json"],
-            cwd=folder, env=environment, capture_output=True, text=True, check=False)
-        if "need the supervisor" in done.stderr:
-            self.skipTest(done.stderr.strip())
-        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
-        probes = json.loads(done.stdout)["probes"]
+        self.write("s.textproto", SCENARIO)
+        self.write("server.sh", SERVER)
+        self.variables.pop("GOMAXPROCS", None)
+        probes = self.seedbed(PASS, "hunt s.textproto --explorer auto --workers 1 --store none "
+                                    "--seeds 60 --json")["probes"]
         self.assertGreater(probes["reachable: stalled"], 1)
         self.assertGreater(probes["reachable: plain"], 4 * probes["reachable: stalled"])
 

@@ -1,18 +1,12 @@
-"""The models feed, lease and job-queue, in files and in scenarios.
-
-    SEEDBED=build/release/bin/seedbed python3 tests/programs/service_models/service_models_test.py
-"""
+"""The models feed, lease and job-queue, in files and in scenarios."""
 
 import json
-import os
 import pathlib
-import subprocess
-import tempfile
 import unittest
 
+from harness import SeedbedTest
 from toy_services import Feed, JobQueue, Lease, history
 
-SEEDBED = os.path.abspath(os.environ["SEEDBED"])
 SERVICES = (Feed, Lease, JobQueue)
 PUBLISH = ("publish", {"message": "a"}, {"position": 1})
 WATCH = ("watch", {"after": 0}, {"events": [[1, "a"]]})
@@ -29,21 +23,17 @@ def in_turn(*operations):
             for kind, value in zip(("invoke", "ok"), values, strict=True)]
 
 
-class Case(unittest.TestCase):
-    def setUp(self):
-        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+class Case(SeedbedTest):
+    needs_supervisor = False
 
-    def seedbed(self, line, code):
-        ended = subprocess.run([SEEDBED, *line.split()], cwd=self.folder, text=True,
-                               capture_output=True, check=False)
-        self.assertEqual(ended.returncode, code, ended.stdout + ended.stderr)
-        return " ".join((ended.stdout + ended.stderr).split())
+    def text_of(self, line, code):
+        return self.start(line, code=code).text
 
 
 class Files(Case):
     def check(self, events, code, options=""):
         (self.folder / "h.json").write_text("\n".join(map(json.dumps, events)))
-        return self.seedbed(f"check h.json {options}", code)
+        return self.text_of(f"check h.json {options}", code)
 
     def check_toy(self, kind, bug, seeds):
         events = [event for seed in range(seeds) for event in history(kind, seed, bug)]
@@ -51,7 +41,7 @@ class Files(Case):
         return json.loads(self.check(events, 1 if bug else 0, "--json"))
 
     def test_the_models_are_listed(self):
-        listed = self.seedbed("list models", 0).split()
+        listed = self.text_of("list models", 0).split()
         self.assertLessEqual({kind.name for kind in SERVICES}, set(listed))
 
     def test_correct_services_pass_despite_lost_and_late_requests(self):
@@ -69,8 +59,8 @@ class Files(Case):
 
     def test_an_export_keeps_its_verdict(self):
         self.check(history(Feed, 1, "skips"), 1)
-        self.seedbed("export h.json --to jepsen-edn --out h.edn", 0)
-        self.assertIn("missed-event", self.seedbed("check h.edn", 1))
+        self.text_of("export h.json --to jepsen-edn --out h.edn", 0)
+        self.assertIn("missed-event", self.text_of("check h.edn", 1))
 
     def test_edn_has_keywords_and_positions_may_be_lists(self):
         (self.folder / "h.edn").write_text("""
@@ -78,7 +68,7 @@ class Files(Case):
             {:process 0 :type :ok :f :publish :value {:message :a :position [5 10]}}
             {:process 0 :type :invoke :f :watch :value {:after [5 9]}}
             {:process 0 :type :ok :f :watch :value {:events [] :through [6 0]}}""")
-        self.assertIn('had not received ":a" at position 5-10', self.seedbed("check h.edn", 1))
+        self.assertIn('had not received ":a" at position 5-10', self.text_of("check h.edn", 1))
 
     def test_a_named_model_judges_its_part_of_a_mixed_file(self):
         events = in_turn(PUBLISH, WRITE, WATCH)
@@ -134,7 +124,7 @@ node.run()
         (self.folder / "s.textproto").write_text(f"""command: "/usr/bin/python3 -S node.py"
             role {{ name: "server" }} role {{ name: "user" client: true }}
             workload {{ operations: 1 final_operations: 1 }} history {{ {settings} }}""")
-        return self.seedbed("run s.textproto --seed 1 --trace run.trace", code)
+        return self.text_of("run s.textproto --seed 1 --trace run.trace", code)
 
     def test_a_finding_cites_its_operations_and_the_trace_has_it_too(self):
         for settings in ("model: 'feed'", "", "also: 'feed'"):
@@ -142,7 +132,7 @@ node.run()
             for part in ("Feed", "lost-message", "publish(x,", "watch(x,"):
                 self.assertIn(part, said)
         for options in ("", "--model feed"):
-            self.assertIn("lost-message", self.seedbed(f"check run.trace {options}", 1))
+            self.assertIn("lost-message", self.text_of(f"check run.trace {options}", 1))
 
     def test_each_of_several_models_judges_its_functions(self):
         settings = "model: 'register' also: ['feed', 'lease', 'job-queue', 'mutex'] ignore: 'trim'"
@@ -158,7 +148,7 @@ node.run()
 
     def test_a_model_that_stays_idle_is_a_gap_of_the_hunt(self):
         self.run_with("also: 'feed'", [WRITE], 0)
-        said = self.seedbed("hunt s.textproto --seeds 2 --workers 1", 7)
+        said = self.text_of("hunt s.textproto --seeds 2 --workers 1", 7)
         self.assertIn("Feed judges an operation", said)
 
     def test_what_no_model_judges_is_no_pass(self):

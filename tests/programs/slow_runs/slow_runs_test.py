@@ -1,18 +1,15 @@
-"""Tests of `shrink` and `explain` on runs of programs. SEEDBED names the program."""
+"""Tests of `shrink` and `explain` on runs of programs."""
 
 import json
 import os
-import pathlib
 import re
 import signal
 import socketserver
-import subprocess
-import tempfile
 import threading
 import time
 import unittest
 
-SEEDBED = os.environ["SEEDBED"]
+from harness import SeedbedTest
 
 # Each operation writes how often the client has been started.
 CLIENT = r"""
@@ -55,10 +52,10 @@ faults { end_ms: 8000
 PATIENT = "--set options.step_limit_ms=600000"
 
 
-class Case(unittest.TestCase):
+class Case(SeedbedTest):
     def setUp(self):
-        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
-        self.temporary = self.enterContext(tempfile.TemporaryDirectory())
+        super().setUp()
+        self.temporary = self.variables["TMPDIR"] = str(self.temporary_folder())
         for name, text in ("client.sh", CLIENT), ("check.py", CHECKER), ("s.textproto", SCENARIO):
             (self.folder / name).write_text(text)
         self.lengths = []  # of the history of each run of the last command
@@ -66,42 +63,33 @@ class Case(unittest.TestCase):
                                                                  self.count_run))
         threading.Thread(target=server.serve_forever, args=[0.02]).start()
         self.addCleanup(server.shutdown)
-        self.seedbed("run s.textproto --seed 1 --record whole.repro --json", code=1)
+        self.output_of("run s.textproto --seed 1 --record whole.repro --json", code=1)
 
     def count_run(self, checker, *_):
         if length := checker.recv(20):
             self.lengths.append(int(length))
             checker.sendall(b"%d" % len(self.lengths))
 
-    def read(self, name):
-        return (self.folder / name).read_text()
-
-    def seedbed(self, line, code=0, **variables):
+    def output_of(self, line, code=0, **variables):
         """Returns stdout. To get the code 130, it interrupts the command in its STUCK run. With the
         code None, any exit status will do."""
         self.lengths.clear()
-        with subprocess.Popen(
-            [SEEDBED, *line.split()], cwd=self.folder, text=True,
-            env={**os.environ, "TMPDIR": self.temporary, **variables},
-            stdout=subprocess.PIPE, stderr=subprocess.PIPE,
-        ) as process:
+        with self.spawn(line, **variables) as process:
             if code == 130:
                 while process.poll() is None and len(self.lengths) < int(variables["STUCK"]):
                     time.sleep(0.02)
                 process.send_signal(signal.SIGINT)
             output, errors = process.communicate()
-        if "need the supervisor" in errors:
-            self.skipTest(errors)
         self.code = process.returncode
         self.assertIn(code, (self.code, None), output + errors)
         self.assertEqual(os.listdir(self.temporary), [])
         return output
 
     def result(self, line, **options):
-        return json.loads(self.seedbed(line + " --json", **options))
+        return json.loads(self.output_of(line + " --json", **options))
 
     def assert_replays(self, name):
-        self.assertIn("the same run, event by event", self.seedbed(f"replay {name}", code=1))
+        self.assertIn("the same run, event by event", self.output_of(f"replay {name}", code=1))
 
 
 class Shrinking(Case):
@@ -114,7 +102,7 @@ class Shrinking(Case):
         self.assertTrue(one["complete"])
         self.assertTrue(one["runs_from_snapshots"] > one["runs"] / 3 or one["snapshot_obstacle"])
         self.assert_replays("4.repro")
-        self.seedbed("shrink whole.repro --workers 0 --out 0.repro", code=4)
+        self.output_of("shrink whole.repro --workers 0 --out 0.repro", code=4)
 
     def test_seven_runs_leave_one_fault_and_one_turn(self):
         found = self.result("shrink whole.repro --workers 1 --out s.repro", code=130, STUCK="8")
@@ -140,7 +128,7 @@ class Shrinking(Case):
 
 class Limits(Case):
     def test_shrink_keeps_the_original_if_its_first_run_outlasts_the_time(self):
-        report = self.seedbed("shrink whole.repro --time 300ms --out s.repro", STUCK="1")
+        report = self.output_of("shrink whole.repro --time 300ms --out s.repro", STUCK="1")
         self.assertRegex(report, r"(?s)SHRUNK SO FAR  0 runs.*unchanged")
         self.assert_replays("s.repro")
 
@@ -199,7 +187,7 @@ class Limits(Case):
         self.assertTrue(found["complete"] and found["nearest_pass"]["passing"])
 
     def test_the_page_of_a_slow_failure_takes_two_runs(self):
-        self.seedbed("run s.textproto --seed 1 --html run.html", code=1, DELAY="1.1")
+        self.output_of("run s.textproto --seed 1 --html run.html", code=1, DELAY="1.1")
         self.assertEqual(len(self.lengths), 2)
 
 

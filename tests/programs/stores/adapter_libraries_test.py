@@ -1,7 +1,4 @@
-"""The three libraries for adapters speak the same lines: docs/reference/server_kit.md.
-
-    python3 tests/programs/stores/adapter_libraries_test.py [SUITE]
-"""
+"""The three libraries for adapters speak the same lines: docs/reference/server_kit.md."""
 
 import os
 import shutil

@@ -1,23 +1,18 @@
 """The kit for servers: docs/reference/server_kit.md.
 
-    SEEDBED=build/release/bin/seedbed python3 tests/programs/stores/server_kit_test.py [SUITE]
-
 With SEEDBED_FULL=1, the correct servers get more seeds.
 """
 
 import json
-import os
 import re
 import shutil
-import subprocess
-import tempfile
 import unittest
 from pathlib import Path
 
+from harness import IS_FULL_SUITE, REFUSED, SeedbedTest, require
+
 HERE = Path(__file__).resolve().parent
-SEEDBED = os.path.abspath(os.environ["SEEDBED"])
-SCALE = 20 if os.environ.get("SEEDBED_FULL") == "1" else 1
-REFUSED = 4
+SCALE = 20 if IS_FULL_SUITE else 1
 SERVER = "/usr/bin/python3 -S toy_server.py {directory} {first}"
 ADAPTER = "/usr/bin/python3 -S toy_adapter.py"
 SHORT = "workload { operations: 80 } faults { end_ms: 5000 }"
@@ -29,20 +24,13 @@ POWER_CUT = """workload { operations: 30 } limits { progress_ms: 8000 }
              dose { fault: "power_loss" odds_percent: 100 duration_ms: 50 } }"""
 
 
-class Case(unittest.TestCase):
+class Case(SeedbedTest):
     def setUp(self):
-        self.folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        super().setUp()
         for file in "toy_server.py", "toy_adapter.py":
             shutil.copy(HERE / file, self.folder)
 
-    def execute(self, *words):
-        ran = subprocess.run(words, cwd=self.folder, capture_output=True, text=True,
-                             stdin=subprocess.DEVNULL, check=False)
-        if "need the supervisor" in ran.stderr:
-            self.skipTest(ran.stderr.strip())
-        return ran
-
-    def write(self, workload="register", bug="", variant="", role="", rest=SHORT):
+    def scenario(self, workload="register", bug="", variant="", role="", rest=SHORT):
         (self.folder / "server.textproto").write_text(f"""
             protocol: "servers"
             role {{ name: "toy" command: "{SERVER} {bug}" {role} }}
@@ -51,17 +39,12 @@ class Case(unittest.TestCase):
             }}
             {rest}""")
 
-    def result_of(self, *words):
-        ran = self.execute(SEEDBED, *words, "--json")
-        self.assertTrue(ran.stdout.startswith("{"), ran.stderr)
-        return json.loads(ran.stdout)
-
     def run_once(self, *words, scenario="server.textproto", seed=1):
-        return self.result_of("run", scenario, "--seed", str(seed), *words)
+        return self.json_of("run", scenario, "--seed", str(seed), *words)
 
     def hunt(self, seeds, *words):
-        return self.result_of("hunt", "server.textproto", "--seeds", str(seeds), "--fail-fast",
-                              "--workers", "1", "--twice", "0", "--store", "none", *words)
+        return self.json_of("hunt", "server.textproto", "--seeds", str(seeds), "--fail-fast",
+                            "--workers", "1", "--twice", "0", "--store", "none", *words)
 
     def expect_finding(self, check, *words):
         failures = self.hunt(40, *words)["failures"]
@@ -76,16 +59,16 @@ class Case(unittest.TestCase):
 
 class Workloads(Case):
     def try_workload(self, workload, bug, check, variant="", role=""):
-        self.write(workload, variant=variant, role=role)
+        self.scenario(workload, variant=variant, role=role)
         self.expect_pass(1)
-        self.write(workload, bug, variant, role)
+        self.scenario(workload, bug, variant, role)
         self.expect_finding(check)
 
     def test_stale_reads_of_a_replica(self):
         self.try_workload("register", "stale_reads", "Linearizable", role="count: 2")
 
     def test_a_cas_that_does_not_compare(self):
-        self.write("register", "blind_cas", rest=CALM)
+        self.scenario("register", "blind_cas", rest=CALM)
         self.expect_finding("Linearizable")
 
     def test_a_set_without_syncs(self):
@@ -108,12 +91,12 @@ class Workloads(Case):
 
 class BurstsAndOperators(Case):
     def test_only_a_burst_overloads_the_server(self):
-        self.write("set", "sheds_load", rest=CALM)
+        self.scenario("set", "sheds_load", rest=CALM)
         self.expect_pass(5, "--set", "workload.bursts=0", "--gaps", "warn")
         self.expect_finding("Linearizable")
 
     def test_only_an_operator_compacts(self):
-        self.write("set", "compaction_drops", "operates", rest=CALM)
+        self.scenario("set", "compaction_drops", "operates", rest=CALM)
         self.expect_pass(5, "--set", "workload.operator_percent=0", "--gaps", "warn")
         self.expect_finding("Linearizable")
 
@@ -126,7 +109,7 @@ class BurstsAndOperators(Case):
             with self.subTest(workload, consistency=consistency):
                 variant = "leases" if workload == "at-least-once-queue" else "operates"
                 history = f'history {{ consistency: "{consistency}" }}' if consistency else ""
-                self.write(workload, variant=variant, role="count: 2", rest=SHORT + history)
+                self.scenario(workload, variant=variant, role="count: 2", rest=SHORT + history)
                 self.expect_pass(3, "--set", "workload.bursts=12", "--gaps", "warn")
 
 
@@ -134,10 +117,10 @@ class PlantedBugs(Case):
     """Each bug shows in the run of one seed, which the correct server passes."""
 
     def expect_only_with(self, bug, workload, words, variant="", rest=CALM, seed=1):
-        self.write(workload, variant=variant, rest=rest)
+        self.scenario(workload, variant=variant, rest=rest)
         result = self.run_once(seed=seed)
         self.assertEqual((result["verdict"], result["warnings"]), ("pass", []))
-        self.write(workload, bug, variant, rest=rest)
+        self.scenario(workload, bug, variant, rest=rest)
         result = self.run_once(seed=seed)
         self.assertEqual(result["verdict"], "violation")
         self.assertIn(words, f"{result['check']}: {result['reason']}")
@@ -164,11 +147,12 @@ class PlantedBugs(Case):
         self.expect_only_with("no_sync", "log", "Feed: ", rest=POWER_CUT)
 
     def test_a_lease_that_never_ends(self):
-        self.write("lock", "no_expiry", "never_unlocks", rest=CALM)
+        self.scenario("lock", "no_expiry", "never_unlocks", rest=CALM)
         self.assertIn("the lock stays taken", self.run_once()["output"])
 
     def test_writes_reach_a_leader_that_has_no_client_of_its_own(self):
-        self.write("set", "all_lead", role="count: 2", rest=CALM + 'role { name: "kit" count: 1 }')
+        self.scenario("set", "all_lead", role="count: 2",
+                      rest=CALM + 'role { name: "kit" count: 1 }')
         self.assertEqual(self.run_once()["check"], "Linearizable")
 
 
@@ -179,7 +163,7 @@ class CorrectServers(Case):
     def test_a_hunt_passes_and_notices_its_controls(self):
         for workload, variant, check in self.CASES:
             with self.subTest(workload, variant=variant):
-                self.write(workload, variant=variant, rest=SHORT + "expect { durable: true }")
+                self.scenario(workload, variant=variant, rest=SHORT + "expect { durable: true }")
                 result = self.hunt(SCALE)
                 self.assertEqual((result["verdicts"]["pass"], result["missing"]), (SCALE, []))
                 controls = {one["control"]: one for one in result["controls"]}
@@ -191,7 +175,7 @@ class CorrectServers(Case):
             faults { end_ms: 600000 dose { fault: "pause" slots: 20 odds_percent: 100 } }"""
         for workload, variant, _ in self.CASES:
             with self.subTest(workload, variant=variant):
-                self.write(workload, "unreliable", variant, rest=rest)
+                self.scenario(workload, "unreliable", variant, rest=rest)
                 result = self.run_once()
                 self.assertEqual(result["verdict"], "pass")
                 self.assertGreater(result["operations"]["info"], 200)
@@ -205,7 +189,7 @@ class FinalReads(Case):
         for workload in ("register", "set", "queue", "at-least-once-queue", "transactions",
                          "list-append", "counter", "bank", "lock", "unique-ids", "log"):
             with self.subTest(workload):
-                self.write(workload, variant="leases" * workload.startswith("at-"), rest=rest)
+                self.scenario(workload, variant="leases" * workload.startswith("at-"), rest=rest)
                 result = self.run_once()
                 self.assertNotEqual(result["verdict"], "pass")
                 self.assertIn(result["check"], ("Linearizable", "JobQueue", "Isolated", "Lease",
@@ -214,20 +198,20 @@ class FinalReads(Case):
     def test_an_exception_for_a_missing_key_is_quoted(self):
         for workload, answer in ("register", "return MISSING"), ("queue", "return EMPTY"):
             with self.subTest(workload):
-                self.write(workload, variant="raises_for_missing_key", rest=CALM)
+                self.scenario(workload, variant="raises_for_missing_key", rest=CALM)
                 result = self.run_once()
                 self.assertEqual(result["check"], "every key can be read after the faults")
                 self.assertIn("LookupError: 404 Not Found", result["output"])
                 self.assertIn(answer, result["output"])
 
     def test_servers_that_never_answer_are_a_loss_of_liveness(self):
-        self.write(rest=CALM)
+        self.scenario(rest=CALM)
         result = self.run_once("--set", "role[toy].command=sleep 1000")
         self.assertEqual((result["verdict"], result["check"]), ("liveness", "Progress"))
         self.assertIn("ConnectionRefusedError", json.dumps(result))
 
     def test_an_address_without_a_server_is_avoided(self):
-        self.write(role="count: 2", rest=CALM)
+        self.scenario(role="count: 2", rest=CALM)
         command = f"sh -c 'test {{number}} = 1 && exec {SERVER}; exit 0'"
         result = self.run_once("--set", f"role[toy].command={command}")
         self.assertEqual(result["verdict"], "pass")
@@ -248,7 +232,7 @@ class Adapters(Case):
         ):
             with self.subTest(variant):
                 workload = "transactions" if variant == "omits_writes" else "register"
-                self.write(workload, variant=variant, rest=CALM)
+                self.scenario(workload, variant=variant, rest=CALM)
                 result = self.run_once()
                 self.assertEqual(result["verdict"], "violation")
                 self.assertIn(words, result["output"])
@@ -264,31 +248,31 @@ class Adapters(Case):
             ("log", "omits_offsets", "each entry must have an offset and a value"),
         ):
             with self.subTest(words):
-                self.write(workload, variant=variant, rest=CALM)
+                self.scenario(workload, variant=variant, rest=CALM)
                 self.assertIn(words, self.run_once()["output"])
 
     def test_a_missing_program_is_named(self):
-        self.write(rest=CALM)
+        self.scenario(rest=CALM)
         result = self.run_once("--set", "options.kit.adapter=./absent")
         self.assertIn("./absent cannot be started", result["output"])
 
     def test_a_write_that_is_wrongly_called_failed_is_a_violation(self):
-        self.write(variant="calls_it_failed", rest=CALM)
+        self.scenario(variant="calls_it_failed", rest=CALM)
         self.expect_finding("Linearizable", "--set", "workload.keys=1")
 
     def test_refused_writes_are_a_gap(self):
-        self.write(variant="refuses_writes", rest=CALM)
+        self.scenario(variant="refuses_writes", rest=CALM)
         self.assertIn("read-only replica", str(self.run_once()["warnings"]))
 
     def test_a_stuck_adapter_is_restarted(self):
-        self.write(variant="freezes", rest=CALM)
-        ran = self.execute(SEEDBED, "run", "server.textproto", "--seed", "1", "--set",
-                           "options.show_stderr=true", "--set", "options.kit.timeout_ms=100")
+        self.scenario(variant="freezes", rest=CALM)
+        ran = self.start("run", "server.textproto", "--seed", "1", "--set",
+                         "options.show_stderr=true", "--set", "options.kit.timeout_ms=100")
         self.assertEqual(ran.returncode, 0, ran.stdout)
         self.assertIn("so the adapter was restarted", ran.stderr)
 
     def test_methods_may_be_async(self):
-        self.write(variant="async", rest=CALM)
+        self.scenario(variant="async", rest=CALM)
         result = self.run_once()
         self.assertEqual((result["verdict"], result["warnings"]), ("pass", []))
 
@@ -296,28 +280,28 @@ class Adapters(Case):
 class Loading(Case):
     def recorded(self, *words, scenario="server.textproto"):
         """The scenario as a reproducer has it, without line breaks."""
-        self.execute(SEEDBED, "run", scenario, "--seed", "1", "--record", "run.repro",
-                     "--set", "workload.operations=4", "--set", "faults.end_ms=600", *words)
+        self.start("run", scenario, "--seed", "1", "--record", "run.repro",
+                   "--set", "workload.operations=4", "--set", "faults.end_ms=600", *words)
         return " ".join((self.folder / "run.repro").read_text().split())
 
     def test_a_reproducer_replays_without_the_file(self):
-        self.write(bug="blind_cas", rest=CALM)
-        self.execute(SEEDBED, "run", "server.textproto", "--seed", "1", "--record", "run.repro",
-                     "--set", "workload.bursts=0")
+        self.scenario(bug="blind_cas", rest=CALM)
+        self.start("run", "server.textproto", "--seed", "1", "--record", "run.repro",
+                   "--set", "workload.bursts=0")
         (self.folder / "server.textproto").unlink()
-        self.assertEqual(self.result_of("replay", "run.repro")["check"], "Linearizable")
+        self.assertEqual(self.json_of("replay", "run.repro")["check"], "Linearizable")
 
     def test_the_faults_follow_the_role(self):
-        self.write(rest="")
+        self.scenario(rest="")
         self.assertNotIn("isolate_leader", self.recorded())
-        self.write(role='count: 2 leader: "true" ready: "true"', rest="")
+        self.scenario(role='count: 2 leader: "true" ready: "true"', rest="")
         text = self.recorded()
         self.assertIn("isolate_leader", text)
         self.assertIn("durable_first_start: true", text)
         self.assertNotIn("isolate_leader", self.recorded("--set", "role[toy].count=1"))
 
     def test_own_fields_win(self):
-        self.write(role='ready: "true"', rest="""
+        self.scenario(role='ready: "true"', rest="""
             role { name: "kit" count: 1 } history { consistency: "sequential" }
             limits { progress_ms: 7000 } faults { dose { fault: "pause" } }""")
         file = self.folder / "server.textproto"
@@ -359,26 +343,25 @@ class Loading(Case):
              "only the file and --set"),
         ):
             with self.subTest(message):
-                self.write(rest=rest)
-                ran = self.execute(SEEDBED, "run", "server.textproto", "--set", setting)
+                self.scenario(rest=rest)
+                ran = self.start("run", "server.textproto", "--set", setting)
                 self.assertEqual(ran.returncode, REFUSED)
                 self.assertIn(message, ran.stderr)
 
 
 class Templates(Case):
     def try_template(self, language, source, build):
-        if not shutil.which(build.split()[0]):
-            self.skipTest(f"{build.split()[0]} is not installed")
-        advice = self.execute(SEEDBED, "init", "--template", "server", "--lang", language)
+        require(build.split()[0])
+        advice = self.start("init", "--template", "server", "--lang", language)
         self.assertIn("seedbed hunt server.textproto", advice.stdout, advice.stderr)
         if language == "python":  # a wrapper on the PATH would only cost time
             file = self.folder / "server.textproto"
             file.write_text(file.read_text().replace("python3", "/usr/bin/python3 -S"))
-        self.assertEqual(self.execute("sh", "-c", build).returncode, 0)
+        self.call("sh", "-c", build)
         self.expect_finding("Linearizable")
         file, true = self.folder / source, "True" if language == "python" else "true"
         file.write_text(re.sub(r"[Ff]alse(?=.* the bug)", true, file.read_text()))
-        self.assertEqual(self.execute("sh", "-c", build).returncode, 0)
+        self.call("sh", "-c", build)
         self.expect_pass(1)
 
     def test_python(self):

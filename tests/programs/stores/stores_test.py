@@ -1,25 +1,18 @@
 """The kit for embedded stores: docs/guide/embedded_stores.md.
 
-    SEEDBED=build/release/bin/seedbed python3 tests/programs/stores/stores_test.py [SUITE]
-
 With SEEDBED_FULL=1, the correct stores get more seeds.
 """
 
 import itertools
-import json
-import os
 import random
 import re
 import runpy
 import shutil
-import subprocess
-import tempfile
 import unittest
-from pathlib import Path
 
-ROOT = Path(__file__).resolve().parents[3]
-SEEDBED = os.path.abspath(os.environ["SEEDBED"])
-SCALE = 20 if os.environ.get("SEEDBED_FULL") == "1" else 1
+from harness import IS_FULL_SUITE, ROOT, SeedbedTest, require
+
+SCALE = 20 if IS_FULL_SUITE else 1
 DURABLE = "acknowledged commits survive"
 SMALL_VALUES = ("--set", "workload.max_value_bytes=2000")
 
@@ -44,22 +37,10 @@ class Judge(unittest.TestCase):
                 self.assertEqual(not objection, found in states)
 
 
-class Case(unittest.TestCase):
-    def setUp(self):
-        self.folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
-
-    def execute(self, *words):
-        ran = subprocess.run(words, cwd=self.folder, capture_output=True, text=True,
-                             stdin=subprocess.DEVNULL, check=False)
-        if "need the supervisor" in ran.stderr:
-            self.skipTest(ran.stderr.strip())
-        return ran
-
+class Case(SeedbedTest):
     def hunt(self, seeds, *words, scenario="servers/store"):
-        ran = self.execute(SEEDBED, "hunt", scenario, "--seeds", str(seeds), "--fail-fast",
-                           "--workers", "1", "--twice", "0", "--store", "none", "--json", *words)
-        self.assertTrue(ran.stdout.startswith("{"), ran.stderr)
-        return json.loads(ran.stdout)
+        return self.json_of("hunt", scenario, "--seeds", str(seeds), "--fail-fast",
+                            "--workers", "1", "--twice", "0", "--store", "none", *words)
 
     def log_store(self, bug=""):
         for file in "tests/programs/stores/log_store.py", "nodes/python/store/seedbed_store.py":
@@ -110,8 +91,8 @@ class PlantedBugs(Case):
         self.expect_finding(self.log_store("lists_deleted_keys"), "lists exactly its keys")
 
     def test_crash_points_find_a_missing_sync(self):
-        ran = self.execute(SEEDBED, "hunt", "servers/store", "--crash-points", "--fail-fast",
-                           "--seeds", "5", *self.log_store("no_sync"))
+        ran = self.start("hunt", "servers/store", "--crash-points", "--fail-fast",
+                         "--seeds", "5", *self.log_store("no_sync"))
         self.assertIn(DURABLE, " ".join(ran.stdout.split()))
 
 
@@ -133,20 +114,19 @@ class Mistakes(Case):
         self.assertIn("/tmp/log", str(self.hunt(1, *self.log_store("outside_data"))["missing"]))
 
     def test_an_adapter_that_is_started_by_hand_says_how_to_run_it(self):
-        self.assertIn("seedbed hunt", self.execute(*self.log_store()[1].split()).stderr)
+        self.assertIn("seedbed hunt", self.call(*self.log_store()[1].split(), code=None).stderr)
 
 
 class Templates(Case):
     def try_template(self, language, source, build, command):
-        if not shutil.which(build[0]):
-            self.skipTest(f"{build[0]} is not installed")
-        advice = self.execute(SEEDBED, "init", "--template", "store", "--lang", language)
+        require(build[0])
+        advice = self.start("init", "--template", "store", "--lang", language)
         self.assertIn("seedbed hunt servers/store", advice.stdout, advice.stderr)
-        self.assertEqual(self.execute(*build).returncode, 0)
+        self.call(*build)
         self.expect_finding(("--command", command, *SMALL_VALUES), DURABLE)
         file, true = self.folder / source, "True" if language == "python" else "true"
         file.write_text(re.sub(r"[Ff]alse(?=.* the bug)", true, file.read_text()))
-        self.assertEqual(self.execute(*build).returncode, 0)
+        self.call(*build)
         self.expect_pass(3, "--command", command, *SMALL_VALUES)
 
     def test_python(self):

@@ -1,34 +1,23 @@
 """The traffic of scenario.textproto in its report, in `show`, and as a capture that tshark reads.
-
-    SEEDBED=build/release/bin/seedbed python3 tests/programs/traffic/run_test.py [SUITE]
 """
 
-import os
 import pathlib
 import re
-import shutil
-import subprocess
 import tempfile
 import unittest
 
-SEEDBED = os.path.abspath(os.environ["SEEDBED"])
+from harness import Project, require, require_supervisor
+
 SCENARIO = pathlib.Path(__file__).resolve().with_name("scenario.textproto")
 
 
 class Case(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
-        cls.folder = cls.enterClassContext(tempfile.TemporaryDirectory())
-        ran = cls.command(SEEDBED, "run", SCENARIO, "--seed", "1", "--trace", "t.trace",
-                          "--details")
-        if "need the supervisor" in ran.stderr:
-            raise unittest.SkipTest(ran.stderr.strip())
-        cls.report = ran.stdout + ran.stderr
-
-    @classmethod
-    def command(cls, *words):
-        return subprocess.run(words, cwd=cls.folder, capture_output=True, text=True,
-                              stdin=subprocess.DEVNULL, check=False)
+        require_supervisor()
+        cls.project = Project(cls.enterClassContext(tempfile.TemporaryDirectory()))
+        cls.report = cls.project.start("run", SCENARIO, "--seed", "1", "--trace", "t.trace",
+                                       "--details").output
 
 
 class Reports(Case):
@@ -48,7 +37,7 @@ class Reports(Case):
                           created, *charge, created])
 
     def test_the_default_report_has_both_requests_and_no_sql(self):
-        self.report = self.command(SEEDBED, "check", "t.trace").stdout
+        self.report = self.project.start("check", "t.trace").stdout
         first, second = self.section("What led to it")
         self.assertIn("c3 -> api POST /orders [Idempotency-Key: plum]", first)
         self.assertIn("c3 -> api the same request again", second)
@@ -58,14 +47,14 @@ class Reports(Case):
         self.assertEqual(lines.count("n2 charged plum"), 2, lines)
 
     def test_show_decodes_both_ends_of_a_message_and_hides_the_password(self):
-        shown = self.command(SEEDBED, "show", "t.trace").stdout
+        shown = self.project.start("show", "t.trace").stdout
         self.assertRegex(shown, r"n2 sends SQL #\d+ to n1: connect user=ann\n")
         self.assertRegex(shown, r"n1 receives SQL #\d+ from n2: password \(hidden\)\n")
         self.assertRegex(shown, r"c3 sends UDP #\d+ to n1: hello\n")
         self.assertNotIn("sesame", shown + self.report)
 
     def test_an_excerpt_without_packets_is_no_capture(self):
-        ran = self.command(SEEDBED, "export", "t.trace", "--to", "pcapng", "--until", "0s")
+        ran = self.project.start("export", "t.trace", "--to", "pcapng", "--until", "0s")
         self.assertNotEqual(ran.returncode, 0)
         self.assertIn("have no TCP or UDP packets", ran.stderr)
 
@@ -78,14 +67,14 @@ class Captures(Case):
 
     @classmethod
     def setUpClass(cls):
-        if shutil.which("tshark") is None:
-            raise unittest.SkipTest("needs the package tshark")
+        require("tshark")
         super().setUpClass()
-        cls.command(SEEDBED, "export", "t.trace", "--to", "pcapng", "--out", "t.pcapng")
+        cls.project.start("export", "t.trace", "--to", "pcapng", "--out", "t.pcapng")
         # -N nd takes the names from the file alone.
-        ran = cls.command("tshark", "-r", "t.pcapng", "-N", "nd", "-T", "fields",
-                          *[f"-o{layer}.check_checksum:TRUE" for layer in ("ip", "tcp", "udp")],
-                          *[f"-e{field}" for field in cls.FIELDS])
+        ran = cls.project.call(
+            "tshark", "-r", "t.pcapng", "-N", "nd", "-T", "fields",
+            *[f"-o{layer}.check_checksum:TRUE" for layer in ("ip", "tcp", "udp")],
+            *[f"-e{field}" for field in cls.FIELDS], code=None)
         cls.packets = [dict(zip(cls.FIELDS, line.split("\t"), strict=True))
                        for line in ran.stdout.splitlines()]
 
@@ -99,7 +88,7 @@ class Captures(Case):
         posts = [packet for packet in self.packets if packet["http.request.uri"] == "/orders"]
         self.assertEqual([(post["_ws.col.Source"], post["_ws.col.Destination"]) for post in posts],
                          [("customer", "api")] * 3)
-        shown = self.command(SEEDBED, "show", "t.trace").stdout
+        shown = self.project.start("show", "t.trace").stdout
         self.assertRegex(shown, rf"{posts[-1]['frame.time_epoch'][:8]} s +c3 sends HTTP")
 
     def test_all_checksums_are_good(self):

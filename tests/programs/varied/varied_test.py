@@ -1,17 +1,13 @@
-"""What a seed draws for programs reaches them, is reported, can be fixed, and shrinks.
-
-    SEEDBED=build/release/bin/seedbed PYTHONPATH=tests/programs/gaps \
-        python3 tests/programs/varied/varied_test.py
-"""
+"""What a seed draws for programs reaches them, is reported, can be fixed, and shrinks."""
 
 import collections
 import json
 import random
-import subprocess
 import unittest
 
 import gaps_test
-from gaps_test import ALWAYS, FOUND, PASS, PYTHON, REFUSED
+from gaps_test import ALWAYS
+from harness import FOUND, PASS, PYTHON, REFUSED
 
 SERVER = 'protocol: "servers" role { name: "kv" command: "sleep 1000" }\n'
 SHORT = "faults { end_ms: 2000 } limits { progress_ms: 4000 settle_ms: 0 }\n"
@@ -214,8 +210,7 @@ class Settings(Case):
         for _ in range(80):
             text = "".join(dice.choices(pieces, k=dice.randrange(6)))
             self.scenario("sh turns.sh", self.FEW, f'env: "A={{draw:a|{text}}}"')
-            words = gaps_test.SEEDBED, "run", self.folder / "s.textproto", "--seed", "1"
-            codes.add(subprocess.run(words, capture_output=True, check=False).returncode)
+            codes.add(self.start("run s.textproto --seed 1", errors="replace").returncode)
         self.assertEqual(codes, {PASS, REFUSED})
 
 

@@ -39,6 +39,7 @@ def main(script: str, *parts: str) -> None:
                            unittest.defaultTestLoader.loadTestsFromModule(sys.modules["__main__"])))
 
     sys.argv, sys.path[0] = [script], str(Path(script).parent)
+    sys.path.insert(1, str(Path(__file__).resolve().parents[3] / "tests/harness"))
     vars(unittest)["main"] = run_script_cases
     runpy.run_path(script, run_name="__main__")
     sys.exit(f"{script} ran no test: it must end with unittest.main()")
