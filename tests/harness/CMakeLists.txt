@@ -1,2 +1,2 @@
 # The harness of the tests in Python, with a fake command.
-seedbed_python_suites(Harness harness_test.py QUICK Skips Commands Rules)
+seedbed_python_suites(Harness harness_test.py)

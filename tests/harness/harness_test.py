@@ -19,7 +19,6 @@ class Skips(SeedbedTest):
             from harness import PASS, SeedbedTest
             class A(SeedbedTest):
                 def test_it(self): self.seedbed(PASS, "run s.textproto")
-            if __name__ == "__main__": __import__("unittest").main()
             """)
         return self.call(*prefix, sys.executable, "-B", ROOT / "tools/dev/cmake/python_cases.py",
                          "a_test.py", code=code, SEEDBED=str(fake)).stderr
@@ -57,7 +56,3 @@ class Rules(unittest.TestCase):
         self.assertEqual([file for file in ROOT.glob("tests/**/*.py")
                           if file.parts[len(ROOT.parts) + 1] not in ("harness", "released")
                           and forbidden.search(file.read_text())], [])
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -2,7 +2,6 @@
 
 import re
 import sys
-import unittest
 
 from harness import FOUND, PASS, PYTHON, REFUSED, ROOT, SeedbedTest
 
@@ -143,7 +142,3 @@ class Commands(Case):
     def test_a_history_with_a_stale_read_is_refuted(self):
         (self.folder / "history.edn").write_text(STALE_READ)
         self.expect(FOUND, "history.edn", "check", "history.edn", "--model", "register")
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -84,7 +84,3 @@ class RealTime(unittest.TestCase):
                              (".py", "run('time.time()')"), (".cc", 'f(R"("\nusleep(1))");'),
                              (".cc", "// steady_clock"), (".mjs", "run(`\nDate.now()`);")]:
             self.assertEqual(findings(suffix, text), [], text)
-
-
-if __name__ == "__main__":
-    unittest.main()

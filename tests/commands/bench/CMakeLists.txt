@@ -1,5 +1,5 @@
 # The benchmark of programs, and what it shows about their limits.
-seedbed_python_suites(ExecBench exec_bench_test.py SLOW Tables FULL Growth AddressSpace)
+seedbed_python_suites(ExecBench exec_bench_test.py)
 
 # One binary for everything that is measured. It is not part of the test suite, for a test must not
 # depend on the clock; a tiny run of it is, so that it does not rot.

@@ -4,9 +4,8 @@ import os
 import pathlib
 import subprocess
 import sys
-import unittest
 
-from harness import SEEDBED, SeedbedTest, run
+from harness import SEEDBED, SeedbedTest, full, run, slow
 
 BENCH = pathlib.Path(__file__).resolve().parents[3] / "tools/dev/exec_bench"
 # A test binary of Go, as far as the benchmark can tell. Its tests pass only when they are isolated.
@@ -37,6 +36,7 @@ class Case(SeedbedTest):
                 for line in ran.stdout.splitlines() if "`" in line and line.startswith("|")]
 
 
+@slow
 class Tables(Case):
     def test_a_baseline_is_stopped_at_the_limit_and_the_time_of_its_child_counts(self):
         endless = self.write("endless", "#!/bin/sh\nyes & wait\n", mode=0o755)
@@ -61,6 +61,7 @@ class Tables(Case):
         self.assertGreater(float(flaky[4]), float(flaky[2]))
 
 
+@full
 class Growth(Case):
     def test_ten_times_the_connections_cost_at_most_fifteen_times_as_much(self):
         rows = self.rows("programs", SEEDBED, "/bin/true", "--rounds", "1",
@@ -70,6 +71,7 @@ class Growth(Case):
         self.assertLess(max(ratios.values()), 15, ratios)
 
 
+@full
 class AddressSpace(Case):
     def ending(self, mib, *words):
         ran = run(None, "prlimit", f"--as={mib << 20}", SEEDBED, *words, stderr=subprocess.STDOUT)
@@ -90,7 +92,3 @@ class AddressSpace(Case):
                 fails, passes = (middle, passes) if self.ending(middle, *words) else (fails, middle)
             # With 4 GiB more, the arena would just fit.
             self.assertEqual(self.ending(passes + 4090, *words), 0)
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -7,4 +7,4 @@ seedbed_test(cli DEPENDS seedbed::cli test_shell LABELS slow
     seedbed_without_protocols_lean
   FULL */Suggestions.AfterAViolation* Shrink.LeavesLittle* Mistakes.ThatTakeTheProgramAlong*)
 
-seedbed_python_suites(Commands features_test.py QUICK Features)
+seedbed_python_suites(Commands features_test.py)

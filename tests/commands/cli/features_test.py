@@ -2,7 +2,6 @@
 
 import json
 import shutil
-import unittest
 
 from harness import FOUND, INCONCLUSIVE, PASS, ROOT, SeedbedTest, require
 
@@ -56,7 +55,3 @@ class Features(SeedbedTest):
             if ran.returncode != INCONCLUSIVE:
                 break
         self.assertEqual(ran.returncode, PASS, ran.stdout + ran.stderr)
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -2,9 +2,8 @@
 
 import json
 import random
-import unittest
 
-from harness import FOUND, INCONCLUSIVE, PASS, REFUSED, ROOT, SeedbedTest
+from harness import FOUND, INCONCLUSIVE, PASS, REFUSED, ROOT, SeedbedTest, full, quick, slow
 
 RISEN = FOUND
 
@@ -30,12 +29,14 @@ class Case(SeedbedTest):
                 if change["has_risen"] and not change["part"]}
 
 
+@full
 class Tables(Case):
     def setUp(self):
         super().setUp()
         self.save("raft/calm --seeds 6 "
                   "--set options.snapshot_entries=20 --set workload.operations=900")
 
+    @quick
     def test_the_same_build_has_the_same_costs(self):
         self.assertIn("No cost has risen.", self.check(PASS, "--tolerance 0"))
         text = self.table.read_text()
@@ -86,6 +87,7 @@ class Tables(Case):
             self.assertIn(ran.returncode, (PASS, RISEN, REFUSED), ran.stderr)
 
 
+@slow
 class Programs(Case):
     def test_a_users_program_has_costs_too(self):
         scenario = self.folder / "echo.textproto"
@@ -99,6 +101,7 @@ class Programs(Case):
                       self.risen("--set network.latency_mean_us=5000"))
 
 
+@slow
 class BuiltInSystems(Case):
     """After an intended change: tools/seedbed compare --save-costs tests/budget/costs.json"""
 
@@ -116,7 +119,3 @@ class BuiltInSystems(Case):
                  for one in json.loads((ROOT / self.table_of_systems).read_text())["scenarios"]]
         covered = {name.split("/")[0] for name in names} | {protocols.get(name) for name in names}
         self.assertEqual(systems - covered, set())
-
-
-if __name__ == "__main__":
-    unittest.main()

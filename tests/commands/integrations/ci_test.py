@@ -4,7 +4,7 @@ copies of the folders that the files name."""
 import re
 import shutil
 
-import yaml
+from harness import full, slow
 from packages import make_packages
 from project import (
     ASSERTION,
@@ -13,6 +13,7 @@ from project import (
     junit_problems,
     sarif_run,
     workflow_commands,
+    yaml_documents,
 )
 
 COMMIT = "0000000f" + "a" * 32
@@ -25,10 +26,11 @@ def copy_folder(source, target):
         shutil.copytree(source, target, symlinks=True, dirs_exist_ok=True)
 
 
+@full
 class GitHub(ProjectTest):
     def setUp(self):
         super().setUp()
-        self.action = yaml.safe_load((INTEGRATIONS / "github/action.yaml").read_text())
+        (self.action,) = yaml_documents(INTEGRATIONS / "github/action.yaml")
         self.caches = {}  # by key, the oldest first
         self.attempts = 0
 
@@ -105,6 +107,7 @@ class GitHub(ProjectTest):
             self.assertEqual(action, "github/codeql-action/upload-sarif")
             self.uploads[inputs["category"]] = sarif_run(self.project / inputs["sarif_file"])
 
+    @slow
     def test_a_bug_is_found_fixed_and_caught_when_it_returns(self):
         inputs = {"scenarios": "scenarios/*.textproto", "upload_sarif": "true"}
         self.assertEqual(self.job(**inputs, arguments="--fail-fast --workers 1"), 1, self.log)
@@ -205,10 +208,11 @@ class GitHub(ProjectTest):
             self.assertIn(cause, self.log)
 
 
+@full
 class GitLab(ProjectTest):
     def setUp(self):
         super().setUp()
-        self.file = yaml.safe_load((INTEGRATIONS / "gitlab/seedbed.gitlab-ci.yml").read_text())
+        (self.file,) = yaml_documents(INTEGRATIONS / "gitlab/seedbed.gitlab-ci.yml")
         # The cache already has an installation, in the layout that tests/consumer/wheel checks.
         venv = self.place / "cache/.seedbed-ci/venv"
         (venv / "share/seedbed").mkdir(parents=True)

@@ -7,8 +7,8 @@ import signal
 import subprocess
 import time
 
-import yaml
-from project import ASSERTION, INTEGRATIONS, ROOT, ProjectTest, junit_problems, sarif_run
+from harness import ROOT, full
+from project import ASSERTION, INTEGRATIONS, ProjectTest, junit_problems, sarif_run, yaml_documents
 from slurm_cluster import PATIENCE_SECONDS, SlurmCluster
 
 BANK = "scenarios/bank.textproto"
@@ -30,6 +30,7 @@ class ClusterTest(ProjectTest):
             self.assertIn(ASSERTION, self.start("seedbed", "replay", files[1]).stdout)
 
 
+@full
 class Slurm(ClusterTest):
     def submit(self, *arguments):
         """Returns the ids of the array and of the merge."""
@@ -66,6 +67,7 @@ cd "$HOME" && exec bash -c "$*"
 """
 
 
+@full
 class Parallel(ClusterTest):
     HUNT = INTEGRATIONS / "parallel/hunt.sh"
 
@@ -116,14 +118,15 @@ class Parallel(ClusterTest):
             self.assertIn(cause, self.expect(4, self.HUNT, *arguments))
 
 
+@full
 class Kubernetes(ClusterTest):
     """No cluster runs here. Each pod is its container's command, with the paths of this test."""
 
     def setUp(self):
         super().setUp()
         folder = INTEGRATIONS / "kubernetes"
-        _, self.hunt = yaml.safe_load_all((folder / "hunt.yaml").read_text())
-        self.merge = yaml.safe_load((folder / "merge.yaml").read_text())
+        _, self.hunt = yaml_documents(folder / "hunt.yaml")
+        (self.merge,) = yaml_documents(folder / "merge.yaml")
         (self.place / "integrations").symlink_to(INTEGRATIONS)
         self.results = self.place / "results"
 

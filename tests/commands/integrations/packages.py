@@ -1,12 +1,12 @@
 """Small packages with the layout of a release. Their command prints its path and its verb, and
 becomes the program under test. tools/dev/release tests the real packages."""
 
-import os
 import shlex
 import shutil
 import tarfile
 import zipfile
 
+from harness import SEEDBED
 from project import INTEGRATIONS
 
 METADATA = {
@@ -22,7 +22,7 @@ def make_packages(folder):
     shutil.copytree(INTEGRATIONS, prefix / "share/seedbed/integrations")
     command = prefix / "bin/seedbed"
     command.parent.mkdir()
-    program = shlex.quote(os.environ["SEEDBED_UNDER_TEST"])
+    program = shlex.quote(SEEDBED)
     command.write_text(f'#!/bin/sh\necho "$0 runs $1"\nexec {program} "$@"\n')
     command.chmod(0o755)
 

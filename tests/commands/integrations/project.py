@@ -11,7 +11,8 @@ import xml.etree.ElementTree as ElementTree
 from decimal import Decimal
 from pathlib import Path
 
-ROOT = Path(__file__).resolve().parents[3]
+from harness import ROOT, SEEDBED, run
+
 INTEGRATIONS = ROOT / "integrations"
 ASSERTION = "each deposit counts once"
 
@@ -39,7 +40,7 @@ class ProjectTest(unittest.TestCase):
         (self.scenarios / "bank.textproto").write_text(SCENARIO)
         (self.scenarios / "assertion.txt").write_text(ASSERTION)
         (self.place / "bin").mkdir()
-        (self.place / "bin/seedbed").symlink_to(os.environ["SEEDBED_UNDER_TEST"])
+        (self.place / "bin/seedbed").symlink_to(SEEDBED)
         self.environment = {
             name: value
             for name, value in os.environ.items()
@@ -58,24 +59,14 @@ class ProjectTest(unittest.TestCase):
         goal = 'node.sometimes(False, "never")\n    operation.ok('
         source.write_text(source.read_text().replace("operation.ok(", goal))
 
-    def start(self, *command, folder=None, **variables):
+    def start(self, *command, code=None, folder=None, **variables):
         """Returns the finished process, whose stdout includes its stderr."""
-        return subprocess.run(
-            [str(word) for word in command],
-            cwd=folder or self.project,
-            env=self.environment | variables,
-            stdin=subprocess.DEVNULL,
-            stdout=subprocess.PIPE,
-            stderr=subprocess.STDOUT,
-            encoding="utf-8",
-            check=False,
-        )
+        return run(code, *command, cwd=folder or self.project, env=self.environment | variables,
+                   stderr=subprocess.STDOUT)
 
     def expect(self, code, *command, **options):
         """Returns the output of a command that must exit with `code`."""
-        ran = self.start(*command, **options)
-        self.assertEqual(ran.returncode, code, ran.stdout)
-        return ran.stdout
+        return self.start(*command, code=code, **options).stdout
 
 
 # What junit-10.xsd of Jenkins' xUnit plugin allows of the elements that Seedbed writes: the
@@ -111,9 +102,17 @@ def junit_problems(path):
     return {case.get("name"): one for case in cases for one in case if one.tag != "skipped"}
 
 
+def yaml_documents(path):
+    try:
+        import yaml
+    except ImportError:
+        raise unittest.SkipTest("package python3-yaml is not installed") from None
+    return list(yaml.safe_load_all(path.read_text()))
+
+
 def sarif_run(path):
-    (run,) = json.loads(path.read_text("utf-8"))["runs"]
-    return run
+    (only,) = json.loads(path.read_text("utf-8"))["runs"]
+    return only
 
 
 def workflow_commands(output):

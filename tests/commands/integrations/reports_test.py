@@ -4,14 +4,8 @@ import shutil
 import signal
 import subprocess
 
-from project import (
-    ASSERTION,
-    ProjectTest,
-    junit_problems,
-    junit_root,
-    sarif_run,
-    workflow_commands,
-)
+from harness import full, quick
+from project import ASSERTION, ProjectTest, junit_problems, junit_root, sarif_run, workflow_commands
 
 REPORTS = ["--junit", "out.xml", "--sarif", "out.sarif", "--annotations", "out.txt"]
 HUNT = ["seedbed", "hunt", "--store", "none", "--workers", "1"]
@@ -24,6 +18,7 @@ def place_of(location):
     return place["artifactLocation"]["uri"], place["region"]["startLine"]
 
 
+@full
 class Reports(ProjectTest):
     def annotations(self):
         return workflow_commands((self.project / "out.txt").read_text("utf-8"))
@@ -96,6 +91,7 @@ class Reports(ProjectTest):
         self.expect(1, *HUNT, BANK, "--seeds", "3", *REPORTS)
         self.assertEqual(place_of(self.results()[0]["locations"][0]), (BANK, 1), "it may be either")
 
+    @quick
     def test_a_bug_in_several_scenarios_points_at_each(self):
         (self.scenarios / "bank.py").write_text("raise SystemExit(3)")
         other = "scenarios/other.textproto"

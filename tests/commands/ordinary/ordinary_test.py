@@ -4,10 +4,9 @@ HABITS and LEASE name the programs habits_program and lease_program of a build.
 """
 
 import os
-import unittest
 from pathlib import Path
 
-from harness import FOUND, INCONCLUSIVE, NONDETERMINISM, PASS, SeedbedTest
+from harness import FOUND, INCONCLUSIVE, NONDETERMINISM, PASS, SeedbedTest, full, slow
 
 HERE = Path(__file__).resolve().parent
 LEASE_SCENARIO = HERE.parents[2] / "nodes/cpp/protocol/lease.textproto"
@@ -37,6 +36,7 @@ class Case(SeedbedTest):
         return self.seedbed(code, finding["reproduce"].split(" ", 1)[1] + " --json")
 
 
+@slow
 class Statics(Case):
     def test_what_a_rare_path_builds_does_no_harm(self):
         for habit in ("table", "singleton", "regex", "cache", "metrics", "replaces-global",
@@ -75,6 +75,7 @@ class Statics(Case):
         self.assertIn("global left changed: habits::has_recovered", hunt["probes"])
 
 
+@slow
 class Crashes(Case):
     def test_each_kind_has_its_node_and_stack_and_repeats(self):
         for habit, verdict, words, function, code in [
@@ -121,6 +122,7 @@ class Crashes(Case):
         self.shrinks_and_is_judged("assert", "crash")
 
 
+@full
 class EndlessLoops(Case):
     shrinks_and_is_judged = Crashes.shrinks_and_is_judged
 
@@ -128,6 +130,7 @@ class EndlessLoops(Case):
         self.shrinks_and_is_judged("spin", "hang")
 
 
+@slow
 class Invariants(Case):
     program = os.path.abspath(os.environ["LEASE"])
 
@@ -141,7 +144,3 @@ class Invariants(Case):
 
     def test_without_crashes_it_passes(self):
         self.seedbed(PASS, f"hunt {LEASE_SCENARIO} --seeds 20 --set faults={{end_ms:10000}}")
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -4,8 +4,8 @@ import bisect
 import itertools
 import json
 import random
-import unittest
 
+from harness import full, quick, slow
 from player import SECOND, Case, Refused, changes_in, data_of, events_in
 
 SHORT_RAFT = ("raft/calm", "--set", "faults.end_ms=4000", "--set", "workload.operations=40")
@@ -22,7 +22,9 @@ def servers_of(player):
     return [node["name"] for node in player.run["nodes"] if node["is_server"]]
 
 
+@slow
 class Actions(Case):
+    @quick
     def test_after_a_crash_of_the_leader_another_one_is_elected(self):
         player = self.play(*SHORT_RAFT)
         past, leader = player.load(SECOND), player.leader(SECOND)
@@ -120,6 +122,7 @@ class Actions(Case):
         self.assertIn("No request has succeeded", stall["text"])
         self.assertEqual(player.verdict()["name"], "pass")
 
+    @quick
     def test_after_a_quiet_start_only_the_users_requests_are_sent(self):
         player = self.play(*SHORT_RAFT, "--quiet-start")
         self.assertEqual(of_kind(player.load(4 * SECOND - 1), "invoke"), [])
@@ -239,6 +242,7 @@ class SystemsCase(Case):
         return scenarios.values()
 
 
+@full
 class Systems(SystemsCase):
     def test_every_system_takes_the_actions_and_replays_them(self):
         for scenario in self.scenario_of_each_system():
@@ -253,6 +257,7 @@ class Systems(SystemsCase):
                 self.assert_replays(player)
 
 
+@full
 class Students(SystemsCase):
     """No action of a student makes correct code fail."""
 
@@ -285,6 +290,7 @@ class Students(SystemsCase):
             self.assert_replays(player)
 
 
+@slow
 class Openings(Case):
     def test_a_learners_node_is_played_while_it_is_deterministic(self):
         self.start("learn", "start", "raft", "--lang", "python")
@@ -312,7 +318,3 @@ class Openings(Case):
             refused = self.start("play", "--no-open", *arguments)
             self.assertEqual(refused.returncode, 4, arguments)
             self.assertIn(message, " ".join(refused.stderr.split()))
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -7,7 +7,7 @@ import sys
 import unittest
 from pathlib import Path
 
-from harness import SEEDBED
+from harness import SEEDBED, full
 from player import Case, Refused
 
 SOLUTIONS = json.loads(Path(__file__).with_name("solutions.json").read_text())
@@ -45,6 +45,7 @@ class Listing(Case):
             self.play("--puzzle", "raft-lost-entry").act(0, "mutant", name="")
 
 
+@full
 class Solutions(Case):
     def test_each_puzzle_is_solved_by_its_actions_and_not_without_them(self):
         for name, steps in SOLUTIONS.items():
@@ -68,6 +69,7 @@ class Solutions(Case):
                 self.assertIn(correct.verdict()["name"], [*harmless, "expected-weakness"])
 
 
+@full
 class Odds(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
@@ -87,7 +89,3 @@ class Odds(unittest.TestCase):
                 solved, tried = map(int, share.split(" of "))
                 hard[name.split("-")[0]] += 20 * solved <= tried
         self.assertEqual([system for system in SYSTEMS if hard[system] < 2], [])
-
-
-if __name__ == "__main__":
-    unittest.main()

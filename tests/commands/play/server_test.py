@@ -4,10 +4,10 @@ import json
 import os
 import random
 import socket
-import unittest
 from pathlib import Path
 from urllib.parse import urlsplit
 
+from harness import slow
 from player import Case, Player, Refused
 
 TINY_RAFT = ("raft/calm", "--set", "faults.end_ms=1000", "--set", "workload.operations=6")
@@ -64,6 +64,7 @@ class Access(Case):
         self.assertEqual(player.post("events")["kept"], 0)
 
 
+@slow
 class Limits(Case):
     def connect(self, player):
         connection = socket.create_connection(("127.0.0.1", player.address.port), timeout=60)
@@ -106,7 +107,3 @@ class Limits(Case):
             player.state = json.loads(body).get("play", player.state)
         self.assertEqual(statuses, {200, 400, 409})
         self.assert_replays(player)
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -1,8 +1,8 @@
 """The tours of `seedbed play`, and the accounts on its stage. web/test clicks through the tours."""
 
 import json
-import unittest
 
+from harness import slow
 from player import SECOND, Case, Refused
 
 HEAD = 'title: "Mine"\nscenario: "raft/calm"\nquiet_start: true\nset: "faults.end_ms=2000"\n'
@@ -42,6 +42,7 @@ class Files(Case):
         self.assertIn("calvin, crdt, raft", self.start("play", "--tour", "paxos").stderr)
 
 
+@slow
 class Steps(Case):
     def test_a_step_has_the_same_run_however_the_page_comes_to_it(self):
         player = self.play("--tour", "two_phase_commit")
@@ -70,6 +71,7 @@ class Steps(Case):
         self.assertIsNone(player.state["tour"])
 
 
+@slow
 class Balances(Case):
     def test_the_last_balances_are_on_their_servers_and_keep_the_sum(self):
         for scenario in ("two_phase_commit/calm", "calvin/calm"):
@@ -87,7 +89,3 @@ class Balances(Case):
             self.assertEqual(balances.keys(), opening.keys())
             self.assertNotEqual(balances, opening)
             self.assertEqual(sum(balances.values()), sum(opening.values()), scenario)
-
-
-if __name__ == "__main__":
-    unittest.main()

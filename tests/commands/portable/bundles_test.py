@@ -5,9 +5,8 @@ import io
 import random
 import subprocess
 import tarfile
-import unittest
 
-from harness import FOUND, INCONCLUSIVE, PASS, REFUSED
+from harness import FOUND, INCONCLUSIVE, PASS, REFUSED, full, quick, slow
 from machines import CLOSED, EXEC, PROGRAMS, Case
 
 
@@ -24,6 +23,7 @@ class BundleCase(Case):
         return bare
 
 
+@slow
 class Bundles(BundleCase):
     def test_a_test_in_python_replays_without_python_and_takes_a_fix(self):
         self.record_race()
@@ -35,6 +35,7 @@ class Bundles(BundleCase):
         self.assertEqual(fixed["verdict"], "pass")
         self.assertIn("have changed: visits.py", fixed["reproduction"]["causes"][0])
 
+    @quick
     def test_a_file_without_content_makes_the_run_inconclusive(self):
         self.server.write("test.sh", "test -f notes; exit 1")
         self.server.write("notes", "private")
@@ -46,7 +47,9 @@ class Bundles(BundleCase):
         self.assertRegex(text, r"lacks the content of \S+/notes")
 
 
+@slow
 class BundlesOfServers(BundleCase):
+    @full
     def test_servers_with_a_checker_are_shrunk_and_explained(self):
         self.add_register()
         self.server.write("check.sh", """
@@ -103,6 +106,7 @@ def bundle_of(layer, format_number=1):
     return archive_of([("seedbed-bundle", head), ("layer.tar.zst", layer)])
 
 
+@slow
 class BadBundles(Case):
     def setUp(self):
         super().setUp()
@@ -151,7 +155,3 @@ class BadBundles(Case):
                 changed[generator.randrange(len(changed))] = generator.randrange(256)
             replayed = self.replay(bundle_of(archive_of([(name, bytes(changed)), *files])), None)
             self.assertIn(replayed.returncode, (0, 1, 2, 4, 5), replayed.text)
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -1,8 +1,7 @@
 """A full disk is named as the cause, and nothing is called written that was not."""
 
-import unittest
 
-from harness import INCONCLUSIVE, INTERNAL_ERROR, PASS, ROOT
+from harness import INCONCLUSIVE, INTERNAL_ERROR, PASS, ROOT, full
 from machines import EXEC, Case, in_namespace
 
 UNWRITTEN = INTERNAL_ERROR
@@ -11,6 +10,7 @@ HUNT = ["hunt", CALM, "--seeds", "2", "--workers", "1"]
 SUITE = [*EXEC, "--suite", "--seeds", "1"]
 
 
+@full
 class FullDisk(Case):
     def setUp(self):
         super().setUp()
@@ -67,7 +67,3 @@ class FullDisk(Case):
                       ["exec", "--seeds", "1", "--", "sh", "-c", "echo a >/tmp/a"]):
             ran = self.server.seedbed(INCONCLUSIVE, *words, TMPDIR=str(self.full))
             self.assertIn("no space or quota left", ran.text)
-
-
-if __name__ == "__main__":
-    unittest.main()

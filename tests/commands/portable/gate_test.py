@@ -6,10 +6,9 @@ import os
 import re
 import subprocess
 import tarfile
-import unittest
 from pathlib import Path
 
-from harness import FOUND, PASS, REFUSED, ROOT
+from harness import FOUND, PASS, REFUSED, ROOT, full, quick, slow
 from machines import EXEC, Case, in_namespace
 from secrets_test import contents_of
 
@@ -134,6 +133,7 @@ class GateCase(Case):
         return file
 
 
+@full
 class EveryFile(GateCase):
     def write(self, code, *words):
         """Runs a verb, and keeps what it prints among the files."""
@@ -259,6 +259,7 @@ class EveryFile(GateCase):
         self.assertEqual(self.leaks(), [])
 
 
+@slow
 class Sources(GateCase):
     def test_the_env_file_of_node_stays_out_and_a_build_reads_it_again(self):
         self.tool("node")
@@ -392,6 +393,7 @@ class Sources(GateCase):
             self.assertIn("status 42", replay.text)
             (self.out / "a.repro").unlink()
 
+    @quick
     def test_a_trace_keeps_a_verdict_that_depends_on_a_secret(self):
         password = self.exported("a password")
         self.server.write("app.sh", 'echo "logged in with $1"; sleep 100')
@@ -404,7 +406,3 @@ class Sources(GateCase):
         self.server.variables = {"PATH": "/usr/bin:/bin"}
         self.assertEqual(self.server.json(FOUND, "check", "out/a.trace")["verdict"], ran["verdict"])
         self.assertIn("real value of", self.server.seedbed(REFUSED, "replay", "out/a.trace").text)
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -3,12 +3,12 @@
 import os
 import shutil
 import subprocess
-import unittest
 
-from harness import FOUND, PASS, ROOT, SEEDBED
+from harness import FOUND, PASS, ROOT, SEEDBED, full
 from machines import EXEC, GO_CACHE, HUNT, RELEASED, Case
 
 
+@full
 class Kinds(Case):
     def travel(self, file, fix):
         self.assertNotRegex(self.server.read(file), f"build-server|{ROOT}")
@@ -98,7 +98,3 @@ class Kinds(Case):
         self.travel_with_test_runner([go, "test"], ("bank.go", "id != account", "id > account"),
                                      GOCACHE=GO_CACHE, SEEDBED_COMMAND=SEEDBED,
                                      SEEDBED_WORKERS="1", SEEDBED_SHRINK_TIME="1ms")
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -5,9 +5,8 @@ import re
 import signal
 import subprocess
 import time
-import unittest
 
-from harness import FOUND, PASS, REFUSED, SEEDBED
+from harness import FOUND, PASS, REFUSED, SEEDBED, full, quick, slow
 from machines import CLOSED, EXEC, GO_CACHE, HUNT, PROGRAMS, RELEASED, Case
 
 
@@ -75,6 +74,7 @@ class Causes(Case):
         self.server.seedbed(FOUND, "exec", "--replay", "a.repro")
 
 
+@slow
 class Rebuilds(Case):
     def test_a_stall_finds_its_line_again(self):
         self.server.copy(PROGRAMS / "seats.c")
@@ -109,6 +109,7 @@ class SetUp(Case):
         self.assertIn("has no data directory", str(hunt["failures"]))
 
 
+@full
 class RepeatCommands(Case):
     def expect_same_failure(self, first, words):
         commands = re.findall(r"^ +(cd .*)$", first.stdout + first.stderr, re.M)
@@ -150,6 +151,7 @@ class RepeatCommands(Case):
         self.expect_same_failure(first, "shop is out of stock")
 
 
+@slow
 class Closed(Case):
     def test_programs_get_fixed_values_and_the_named_variables(self):
         self.server.write("input", "")
@@ -189,6 +191,7 @@ class Closed(Case):
                 self.assertEqual(found["outcome"], "same_run", found)
 
 
+@slow
 class Processor(Case):
     def test_the_address_of_a_large_mapping_does_not_depend_on_the_file_system(self):
         script = """if True:
@@ -244,6 +247,7 @@ class Processor(Case):
                 "Seedbed virtual processor 800f12 rdrand=0 wide=0 cache=8388608 hwcap2=0 a20f\n")
 
 
+@slow
 class Inside(Case):
     def setUp(self):
         super().setUp()
@@ -255,6 +259,7 @@ class Inside(Case):
             limits { settle_ms: 10000 }
             """)
 
+    @quick
     def test_a_command_sees_the_files_of_its_moment_and_changes_nothing(self):
         file = self.server.keep("s.textproto")
         self.assertIn("--inside n1", self.server.seedbed(FOUND, "replay", file, "--details").text)
@@ -290,6 +295,7 @@ class Inside(Case):
             self.assertIn(message, self.server.seedbed(REFUSED, "replay", file, *words).text)
 
 
+@slow
 class Leftovers(Case):
     def setUp(self):
         super().setUp()
@@ -359,7 +365,3 @@ class Leftovers(Case):
         self.interrupt(signal.SIGINT, lambda: "--seed" in self.server.seedbed(None, *listing).text,
                        "hunt", "s.textproto", *store, "--seeds", "10000", "--record", "found")
         self.assertTrue(list(self.server.folder.glob("found/*.repro")))
-
-
-if __name__ == "__main__":
-    unittest.main()

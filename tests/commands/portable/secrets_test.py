@@ -4,10 +4,9 @@ import base64
 import gzip
 import re
 import sqlite3
-import unittest
 import urllib.parse
 
-from harness import FOUND, PASS, REFUSED, ROOT, SEEDBED
+from harness import FOUND, PASS, REFUSED, ROOT, SEEDBED, full, quick, slow
 from machines import EXEC, HUNT, Case
 
 PLANTED = {
@@ -74,6 +73,7 @@ class SecretCase(Case):
         self.server.variables |= IN_SHELL
 
 
+@slow
 class Secrets(SecretCase):
     def test_a_made_up_value_has_the_shape_of_the_real_one_and_needs_no_env_file(self):
         self.server.edit("compose.yaml", "keep: [TLS_PASSPHRASE], ", "")
@@ -98,6 +98,7 @@ class Secrets(SecretCase):
         self.assertIn("needs the real value of TLS_PASSPHRASE",
                       self.server.seedbed(REFUSED, "replay", file).text)
 
+    @quick
     def test_exec_keeps_a_secret_argument_out(self):
         ran = self.server.seedbed(FOUND, *EXEC, "--seeds", "1", "--record", "a.repro", "--", "sh",
                                   "-c", ". ./.env; exit 1", PLANTED["DEPLOY_TOKEN"])
@@ -122,6 +123,7 @@ class Secrets(SecretCase):
                          (3, ["DEPLOY_TOKEN"]))
 
 
+@slow
 class Origins(Case):
     def setUp(self):
         super().setUp()
@@ -195,6 +197,7 @@ class Origins(Case):
         self.assertIn(".npmrc (_authToken)", self.server.seedbed(REFUSED, "pack", "a.repro").text)
 
 
+@slow
 class PublishedFiles(SecretCase):
     def job(self, **variables):
         """Runs the job of CI, and returns what it has printed."""
@@ -227,6 +230,7 @@ class PublishedFiles(SecretCase):
         for path in self.published():
             self.assertEqual(secrets_in(contents_of(path)), set(), path)
 
+    @full
     def test_bundles_are_attached_if_asked_for_and_if_they_have_no_secret(self):
         self.server.edit("compose.yaml", "keep: [TLS_PASSPHRASE], ", "")
         options = {"SEEDBED_ARGUMENTS": "--seeds 1 --workers 1", "SEEDBED_BUNDLES": "true"}
@@ -240,7 +244,3 @@ class PublishedFiles(SecretCase):
         self.server.write("app.sh", f"exit 3 # {PLANTED['DEPLOY_TOKEN']}")
         self.assertIn("has no bundle", self.job(**options))
         self.assertNotIn(".bundle", {path.suffix for path in self.published()})
-
-
-if __name__ == "__main__":
-    unittest.main()

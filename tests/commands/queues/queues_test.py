@@ -2,9 +2,8 @@
 
 import json
 import re
-import unittest
 
-from harness import FOUND, INCOMPLETE, PASS, SeedbedTest
+from harness import FOUND, INCOMPLETE, PASS, SeedbedTest, full, slow
 
 QUEUE = ("run two_phase_commit/books --seed 404 --once --set clients=20 --set zones=3 "
          "--set network.zone_round_trip_ms=70")
@@ -43,6 +42,7 @@ class Rules(Case):
         self.result_of("hunt crdt/text --seeds 12 --set workload.attempts=100")
 
 
+@slow
 class Load(Case):
     def test_many_clients_on_a_slow_network(self):
         self.result_of("run spanner/calm --seed 1 --once --set clients=30 "
@@ -59,6 +59,7 @@ class Load(Case):
                        "--set network.latency_mean_us=15000 --set workload.operations=400")
 
 
+@full
 class FirstSeeds(Case):
     def test_the_first_thousand_seeds_of_everything_end_as_expected(self):
         names = [row["scenario"] for row in self.result_of("list scenarios")
@@ -69,7 +70,3 @@ class FirstSeeds(Case):
             with self.subTest(name):
                 hunt = self.result_of(f"hunt {name} --seeds 1000 --store none", PASS, INCOMPLETE)
                 self.assertEqual((hunt["runs"], hunt["failures"]), (1000, []))
-
-
-if __name__ == "__main__":
-    unittest.main()

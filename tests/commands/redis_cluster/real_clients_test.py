@@ -9,6 +9,7 @@ import threading
 import time
 import unittest
 
+from harness import full, quick, slow
 from servers import (
     DEADLINE_SECONDS,
     HOST,
@@ -28,6 +29,7 @@ except ImportError:
 
 
 def setUpModule():
+    logging.disable()  # redis-py logs each redirect and each refused connection.
     if redis is None:
         raise unittest.SkipTest("package python3-redis is not installed")
     if not shutil.which("redis-cli"):
@@ -75,6 +77,7 @@ class ClusterTest(unittest.TestCase):
         self.assertEqual(result.returncode, 0, result.stdout[-1000:] + result.stderr)
 
 
+@slow
 class RedisCli(ClusterTest):
     @awaits_a_failover
     def test_follows_moved_and_reads_a_key_after_its_master_was_killed(self):
@@ -106,6 +109,7 @@ class RedisCli(ClusterTest):
         eventually(lambda: cli("-c", "-p", self.ports[0], "expiretime", "foo").stdout ==
                    "4000000000\n", "foo is served")
 
+    @quick
     def test_a_protocol_error_closes_only_its_own_connection(self):
         good = self.enterContext(contextlib.closing(Connection(self.ports[0])))
         bad = self.enterContext(contextlib.closing(Connection(self.ports[0])))
@@ -117,6 +121,7 @@ class RedisCli(ClusterTest):
         self.assertEqual(good.call("GET", "bar"), value)
 
 
+@full
 class RedisPy(ClusterTest):
     def setUp(self):
         super().setUp()
@@ -261,6 +266,7 @@ class Side:
         return kind, reply
 
 
+@slow
 class SameRepliesAsRedis(unittest.TestCase):
     def setUp(self):
         ours = self.enterContext(SeedbedCluster())
@@ -466,8 +472,3 @@ class SameRepliesAsRedis(unittest.TestCase):
         self.check_manual_failover()
         self.assertEqual(supported - self.covered, set())
         self.assertEqual(self.same(0, "nonsense")[0], Error)
-
-
-if __name__ == "__main__":
-    logging.disable()  # redis-py logs each redirect and each refused connection.
-    unittest.main()

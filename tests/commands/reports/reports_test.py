@@ -3,11 +3,21 @@
 import json
 import os
 import re
-import unittest
 from pathlib import Path
 from xml.etree import ElementTree
 
-from harness import FOUND, PASS, REFUSED, ROOT, SEEDBED, SeedbedTest, require_supervisor, unwrapped
+from harness import (
+    FOUND,
+    PASS,
+    REFUSED,
+    ROOT,
+    SEEDBED,
+    SeedbedTest,
+    full,
+    require_supervisor,
+    slow,
+    unwrapped,
+)
 
 LINES, COLUMNS = 40, 100
 
@@ -39,7 +49,9 @@ class Case(SeedbedTest):
         self.assertRegex(unwrapped(text), ".*".join(re.escape(part) for part in parts))
 
 
+@slow
 class Screen(Case):
+    @full
     def test_nine_of_ten_shipped_reproducers_fit(self):
         (self.folder / "scenarios").symlink_to(ROOT / "scenarios")
         files = sorted(file.relative_to(ROOT) for file in ROOT.glob("scenarios/*/*/*.repro"))
@@ -126,6 +138,7 @@ class Hunts(Case):
         self.assertLessEqual(height(report), 8, report)
 
 
+@slow
 class Programs(Case):
     needs_supervisor = True
 
@@ -247,7 +260,3 @@ class Slips(Case):
         (self.folder / "h.edn").write_text("{:process")
         for typed in "check h.edn", "run raft/calm --set servers=0", "show r.trace --node n99":
             self.assertNotIn("try:", self.start(typed).stderr)
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -2,9 +2,8 @@
 
 import json
 import signal
-import unittest
 
-from harness import FOUND, INCONCLUSIVE, PASS, REFUSED, ROOT
+from harness import FOUND, INCONCLUSIVE, PASS, REFUSED, ROOT, slow
 from projects import SUITE, Project
 
 SIGNAL_WHEN = ROOT / "tests/shell/signal_when"
@@ -13,6 +12,7 @@ LARGE_BANK = ["compare", "bank/calvin", "--seeds", "1", "--set", "workload.think
               "workload.keys=10000"]
 
 
+@slow
 class Findings(Project):
     def kill_at_first_finding(self, *words):
         listing = f"{self.server.program} list findings --store found.sqlite --json | grep -q :"
@@ -49,6 +49,7 @@ class Findings(Project):
         self.assertIn("Overlap", self.server.seedbed(FOUND, "merge", "found.sqlite").text)
 
 
+@slow
 class Limits(Project):
     def test_private_files_end_a_test_that_prints_without_end(self):
         self.tool("pytest")
@@ -87,7 +88,3 @@ class Limits(Project):
         run = ["run", "a.textproto", "--seed", "1", "--set"]
         self.assertIn("X=1 Y=3", self.server.seedbed(FOUND, *run, "role[a].env[1]=Y=3").text)
         self.server.seedbed(REFUSED, *run, "role[a].env[5]=Y=3")
-
-
-if __name__ == "__main__":
-    unittest.main()

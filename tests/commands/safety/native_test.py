@@ -1,10 +1,9 @@
 """Builds and cooperative nodes run natively, and must not change the host's files."""
 
 import shutil
-import unittest
 from pathlib import Path
 
-from harness import FOUND, PASS, REFUSED
+from harness import FOUND, PASS, REFUSED, full, quick, slow
 from machines import GO_CACHE, OTHER_USER, in_namespace
 from projects import SUITE, Project, contents
 
@@ -24,7 +23,9 @@ class Places(Project):
             yield name == "copy"
 
 
+@slow
 class Builds(Places):
+    @quick
     def test_a_script_is_asked_for_its_version_in_a_simulation(self):
         before = contents(self.server.folder)
         self.server.seedbed(REFUSED, *SUITE, "--", "./damage.sh")
@@ -76,6 +77,7 @@ class Builds(Places):
         self.server.seedbed(FOUND, "replay", kept, NODE_LICENCE="madeup-licence-4711")
         self.assert_unchanged(before)
 
+    @full
     def test_a_reproducer_is_built_again_when_the_built_files_are_gone(self):
         self.add_npm('if (require("./made.js") == 7) throw 1',
                      pretest="echo 'module.exports = 7' > made.js")
@@ -90,6 +92,7 @@ class Builds(Places):
         self.server.seedbed(PASS, "regress", "../found", "--nearby", "1")
 
 
+@full
 class CompiledSuites(Places):
     def test_cargo_keeps_only_its_target_folder(self):
         self.tool("cargo")
@@ -150,6 +153,7 @@ class CompiledSuites(Places):
             self.assert_unchanged(before)
 
 
+@slow
 class Nodes(Project):
     RUN = ("run", "echo.textproto", "--seed", "1")
 
@@ -174,7 +178,3 @@ class Nodes(Project):
         self.assertNotIn("not private", self.server.seedbed(PASS, *self.RUN).text)
         native = self.server.seedbed(None, *self.RUN, "--level", "unmodified")
         self.assertIn("not private", native.text)
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -1,8 +1,7 @@
 """Which files an output may replace."""
 
-import unittest
 
-from harness import FOUND, PASS, REFUSED
+from harness import FOUND, PASS, REFUSED, slow
 from machines import EXEC, HUNT, Case
 
 SCENARIO = 'protocol: "raft"\nworkload { kind: "register" operations: 5 }\n'
@@ -35,6 +34,7 @@ class Outputs(Case):
         self.server.seedbed(PASS, *EXPORT, "jepsen-edn", "--out", "a.edn")
         self.server.seedbed(REFUSED, "export", "a.edn", "--to", "jepsen-edn", "--out", "a.edn")
 
+    @slow
     def test_each_kind_replaces_only_its_own(self):
         self.server.seedbed(PASS, *RUN, "--trace", "a.trace")
         out = self.server.folder / "out"
@@ -60,7 +60,3 @@ class Outputs(Case):
             self.server.write("a.sh", script)
             self.server.seedbed(FOUND, *HUNT, "b.textproto", "--seeds", "1", "--record", "kept")
             self.assertEqual(len(list(self.server.folder.glob("kept/*.repro"))), files, script)
-
-
-if __name__ == "__main__":
-    unittest.main()

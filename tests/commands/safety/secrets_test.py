@@ -2,14 +2,14 @@
 
 import subprocess
 import tarfile
-import unittest
 
-from harness import FOUND, PASS, REFUSED
+from harness import FOUND, PASS, REFUSED, slow
 from machines import EXEC, Case
 
 RECORD = [*EXEC, "--seeds", "1", "--record", "a.repro"]
 
 
+@slow
 class Packing(Case):
     def record(self, script, **variables):
         self.server.seedbed(FOUND, *RECORD, "sh", "-c", f"{script}; exit 1", **variables)
@@ -59,6 +59,7 @@ class Packing(Case):
         self.assertIn(b"of the project", self.packed())
 
 
+@slow
 class Values(Case):
     def test_a_password_among_the_arguments_is_a_reference(self):
         for password, words in [("Madeup-pass-4711", ["--password=Madeup-pass-4711"]),
@@ -106,7 +107,3 @@ class Values(Case):
         self.server.seedbed(FOUND, "run", "compose.yaml", "--seed", "1", "--record", "a.repro")
         self.assertNotIn("madeup-bank", self.server.read("a.repro"))
         self.assertIn("the same run", self.server.seedbed(FOUND, "replay", "a.repro").text)
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -3,9 +3,8 @@
 import re
 import shutil
 import subprocess
-import unittest
 
-from harness import FOUND, NOTHING_MATCHED, REFUSED
+from harness import FOUND, NOTHING_MATCHED, REFUSED, slow
 from projects import SUITE, Project, contents
 
 USES_THE_REAL_MACHINE = {"serve"}
@@ -32,6 +31,7 @@ FURTHER_INPUTS = {
 }
 
 
+@slow
 class EveryVerb(Project):
     def make_inputs(self):
         self.add_npm('require("child_process").execSync("./damage.sh"); throw 1',
@@ -83,7 +83,3 @@ class EveryVerb(Project):
                 # Findings go there if no option names a folder.
                 shutil.rmtree(self.server.folder / ".seedbed", ignore_errors=True)
                 self.assert_unchanged(self.before)
-
-
-if __name__ == "__main__":
-    unittest.main()

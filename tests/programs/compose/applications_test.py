@@ -8,10 +8,20 @@ import pathlib
 import re
 import shutil
 import subprocess
-import unittest
 
 from compose_harness import NO_FAULTS, ComposeTest
-from harness import FOUND, INCONCLUSIVE, PASS, PYTHON, REFUSED, require, require_postgres
+from harness import (
+    FOUND,
+    INCONCLUSIVE,
+    PASS,
+    PYTHON,
+    REFUSED,
+    full,
+    quick,
+    require,
+    require_postgres,
+    slow,
+)
 
 PROGRAMS = pathlib.Path(__file__).resolve().parent / "programs"
 
@@ -37,6 +47,7 @@ class Application(ComposeTest):
                              "--store", "none", *words)
 
 
+@slow
 class Late(Application):
     EVENTUAL = "history: {model: set, consistency: eventual}"
 
@@ -58,6 +69,7 @@ class Late(Application):
         self.write_store("environment: {TWICE: c2.3}", self.EVENTUAL)
         self.assertIn("EventualSet: c2.3 is there twice", self.run_project(FOUND))
 
+    @full
     def test_a_stated_bound_is_binding(self):
         late = "environment: {LAST_LATE_S: 40}"
         self.write_store(late, self.EVENTUAL + "\n              limits: {progress_ms: 30000}")
@@ -66,6 +78,7 @@ class Late(Application):
         self.assertIn("is lost", self.run_project(FOUND, "--set", "limits.progress_ms=30000"))
         self.assertIn("is lost", self.run_project(FOUND, "--set", "limits.look_again_ms=20000"))
 
+    @full
     def test_a_shrunk_run_still_looks_again(self):
         self.write_store("environment: {LAST_LATE_S: 40}")
         self.run_project(FOUND, "--record", "late.repro")
@@ -97,6 +110,7 @@ class Late(Application):
               {extension}
             """)
 
+    @full
     def test_health_and_tests_may_come_back_late_but_not_never(self):
         connect = "import socket, time; time.sleep(0.3); socket.create_connection(('api', 8000), 1)"
         for extension in "", f'tests: {PYTHON} -c "{connect}"':
@@ -136,6 +150,7 @@ class Late(Application):
         self.assertIn("'eventual' needs the model", self.log)
 
 
+@full
 class TimeScales(Application):
     def test_a_client_makes_up_for_lost_work_although_its_service_starts_slowly(self):
         self.write_store(faults="{begin_ms: 100, end_ms: 3000, dose: {fault: kill, "
@@ -185,6 +200,7 @@ class TimeScales(Application):
         self.assertRegex(estimate, r"will take about \d+.*--explorer auto --time 10m")
 
 
+@slow
 class Containers(Application):
     def test_containers_have_the_names_that_docker_gives(self):
         self.write("names.sh", """
@@ -237,6 +253,7 @@ class Containers(Application):
                 """, NO_FAULTS)
             self.assertEqual("its timeout is 2000 ms" in self.run_project(code), code == FOUND)
 
+    @quick
     def test_a_container_ends_with_its_main_process(self):
         self.write("compose.yaml", """
             services:
@@ -295,7 +312,9 @@ class Containers(Application):
         self.assertEqual(self.services()["app"]["environment"], {"MODE": "fast"})
 
 
+@slow
 class Dockerfiles(Application):
+    @quick
     def test_the_steps_that_the_context_suffices_for_apply_and_the_others_are_named(self):
         self.write("src/entry.sh", '#!/bin/sh\necho "entry in $(basename $PWD)"\nexec "$@"\n')
         (self.folder / "src/entry.sh").chmod(0o755)
@@ -382,6 +401,7 @@ class Dockerfiles(Application):
         self.assertIn("programs that this host lacks", self.run_project(INCONCLUSIVE))
 
 
+@slow
 class OutsideWorld(Application):
     def write_payments(self, faults, host):
         self.write("pay.py", """
@@ -407,11 +427,13 @@ class OutsideWorld(Application):
 
     REPLIES = """{replies: {/other: no, "POST /charge/*": {status: 201, body: '{"id": 7}'}}}"""
 
+    @quick
     def test_a_stand_in_gives_fixed_replies(self):
         self.write_payments("{dose: []}", self.REPLIES)
         self.run_project(PASS)
         self.assertIn('paid {"id": 7}', self.log)
 
+    @full
     def test_a_stand_in_that_fails_is_no_fault_of_the_application(self):
         self.write_payments("{dose: []}", "{command: sh -c 'exit 3', port: 80}")
         self.assertIn("only a stand-in for payments.example", self.run_project(INCONCLUSIVE))
@@ -460,6 +482,7 @@ class OutsideWorld(Application):
         self.run_project(PASS, "--set", f"clocks.start_date={date[1]}")
 
 
+@full
 class StandIns(Application):
     def write_database(self, keys, extension=""):
         require_postgres()
@@ -525,7 +548,3 @@ class StandIns(Application):
             self.write_database("environment: {POSTGRES_PASSWORD: x}",
                                 f'no_rows: {{done: "{query}"}}')
             self.assertIn("failed at first: the query done", self.run_project(code))
-
-
-if __name__ == "__main__":
-    unittest.main()

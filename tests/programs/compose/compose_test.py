@@ -3,10 +3,9 @@
 import os
 import pathlib
 import shutil
-import unittest
 
 from compose_harness import NO_FAULTS, ComposeTest
-from harness import FOUND, INCONCLUSIVE, PASS, REFUSED, require_postgres
+from harness import FOUND, INCONCLUSIVE, PASS, REFUSED, full, require_postgres, slow
 
 SHOP = pathlib.Path(__file__).resolve().parents[1] / "known_bugs/shop"
 ONE_KILL = "x-seedbed: {faults: {end_ms: 3000, dose: {fault: kill, odds_percent: 100}}}\n"
@@ -322,6 +321,7 @@ class Runs(ComposeTest):
                     """, NO_FAULTS)
                 self.run_project(code, "--set", "limits.setup_ms=4000")
 
+    @full
     def test_a_service_that_does_not_recover_is_found_and_replayed(self):
         self.write("app.sh", "mkdir /data/lock || echo locked >/data/stuck; exec sleep 999")
         self.write("compose.yaml", """
@@ -337,6 +337,7 @@ class Runs(ComposeTest):
         self.assertIn("a pass shows only that the servers became healthy", self.run_project(PASS))
         self.seedbed(PASS, "regress", "stuck.repro", "--nearby", "2")
 
+    @slow
     def test_a_crash_loop_is_not_healthy(self):
         self.write("compose.yaml", """
             services:
@@ -426,6 +427,7 @@ class SharedMounts(ComposeTest):
         self.assertIn("was not simulated: the host's socket", self.run_project(FOUND))
 
 
+@full
 class Images(ComposeTest):
     def run_database(self, code, options, command="true", rest=""):
         self.write("in/s.textproto", f"""\
@@ -514,7 +516,3 @@ class Images(ComposeTest):
             """, NO_FAULTS)
         self.run_project(PASS)
         self.assert_in_order("n2  dir", "n2  /data", "n2  12345678")
-
-
-if __name__ == "__main__":
-    unittest.main()

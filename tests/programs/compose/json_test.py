@@ -2,10 +2,9 @@
 
 import json
 import re
-import unittest
 
 from compose_harness import ComposeTest
-from harness import PASS, REFUSED
+from harness import PASS, REFUSED, slow
 
 NODES = {"role": [{"name": "s", "command": "true"}, {"name": "c", "command": "true", "client": 1}]}
 NODES_TEXT = 'role { name: "s" command: "true" } role { name: "c" command: "true" client: true }\n'
@@ -103,6 +102,7 @@ class Reading(JsonCase):
             self.assert_refused(content, "it.json:1: ", message)
 
 
+@slow
 class Defaults(JsonCase):
     def test_they_are_those_of_the_released_libraries(self):
         self.assert_means({"defaults": "faults"},
@@ -136,7 +136,3 @@ class Defaults(JsonCase):
         self.assertIn("the optional fault message_reorder never fired", result["warnings"])
         self.assertIn("message_loss", " ".join(result["gaps"]))
         self.assertNotIn("message_reorder", " ".join(result["gaps"]))
-
-
-if __name__ == "__main__":
-    unittest.main()

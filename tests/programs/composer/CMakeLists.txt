@@ -1,5 +1,2 @@
 # Test templates, through the command line. A suite whose programs are not installed exits with 77.
-seedbed_python_suites(TestTemplates composer_test.py
-  QUICK Surroundings Refusals
-  SLOW Findings Example
-  FULL Example.test_every_command Rules)
+seedbed_python_suites(TestTemplates composer_test.py)

@@ -6,10 +6,8 @@ import itertools
 import json
 import re
 import tempfile
-import unittest
-import unittest.mock
 
-from harness import INCOMPLETE, ROOT, Project, SeedbedTest
+from harness import INCOMPLETE, ROOT, Project, SeedbedTest, full, slow
 
 EXAMPLE = str(ROOT / "scenarios/servers/test_template.textproto")
 FAULTS_END_NS = 3_000_000_000
@@ -133,6 +131,7 @@ def runs_with_all_prefixes():
         return [project.run(seed) for seed in range(1, 25)]
 
 
+@full
 class Rules(Case):
     """Each rule holds in the traces of 24 seeds, and some of them put it to the test."""
 
@@ -225,6 +224,7 @@ class Rules(Case):
             self.assertEqual(one.end["time_ns"], following.start["time_ns"])
 
 
+@slow
 class Findings(Case):
     def test_a_failing_command_is_reported_with_its_stderr_shrinks_and_replays(self):
         self.project.commands(
@@ -362,12 +362,14 @@ class Refusals(Case):
             self.refused("the role composer runs the test template")
 
 
+@slow
 class Example(Case):
     def setUp(self):
         super().setUp()
         self.require_redis()
         self.project.variables = self.variables
 
+    @full
     def test_every_command_succeeds_in_some_run(self):
         ran = self.project.hunt("1..8", EXAMPLE)
         self.assertEqual(ran.returncode, 0, ran.stdout + ran.stderr)
@@ -375,7 +377,3 @@ class Example(Case):
     def test_a_run_repeats(self):
         ran = self.project.start("run", EXAMPLE, "--seed", "1", "--twice")
         self.assertEqual(ran.returncode, 0, ran.stdout + ran.stderr)
-
-
-if __name__ == "__main__":
-    unittest.main()

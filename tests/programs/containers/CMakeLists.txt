@@ -1,4 +1,2 @@
 # Containers behave as under an engine. A suite exits with 77 if it can run none of its tests.
-seedbed_python_suites(Containers containers_test.py
-  QUICK Reading Life.test_process_one SharedVolumes.test_a_lock
-  SLOW Life Files SharedVolumes EngineResults)
+seedbed_python_suites(Containers containers_test.py)

@@ -6,10 +6,9 @@ import re
 import shutil
 import subprocess
 import sys
-import unittest
 
 from compose_harness import NO_FAULTS, ComposeTest
-from harness import FOUND, INCONCLUSIVE, PASS, PYTHON, SEEDBED
+from harness import FOUND, INCONCLUSIVE, PASS, PYTHON, SEEDBED, quick, slow
 
 sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1] / "images"))
 
@@ -24,6 +23,7 @@ def one_fault(fault, role):
             "duration_ms: 1000, max_disk_operation: 9, at_disk_operation_percent: 0}}}\n")
 
 
+@slow
 class EngineResults(ComposeTest):
     def compare(self, way, cases=HERE.parents[1] / "containers"):
         return subprocess.run(
@@ -78,7 +78,9 @@ class Reading(ComposeTest):
                          (["included"], {"A": "2", "Logging:Level": "1"}))
 
 
+@slow
 class Life(ComposeTest):
+    @quick
     def test_process_one_gets_orphans_and_only_the_signals_that_it_handles(self):
         self.write("main.py", """
             import os, signal, time
@@ -163,6 +165,7 @@ class Life(ComposeTest):
             self.run_project(code)
 
 
+@slow
 class Files(ComposeTest):
     def test_a_tmpfs_is_empty_at_each_start_and_the_mounts_below_it_stay(self):
         self.write("main.sh", """
@@ -299,6 +302,7 @@ class Files(ComposeTest):
         self.assertIn("a copied page", self.seedbed(FOUND, "replay", "a.bundle"))
 
 
+@slow
 class SharedVolumes(ComposeTest):
     def write_pair(self, first, second, faults):
         self.write("a.sh", first)
@@ -323,6 +327,7 @@ class SharedVolumes(ComposeTest):
             self.assertEqual((self.log.count("b starts"), self.log.count("apart starts"),
                               re.findall(r"=\d", self.log)[-1]), (starts, 1, last), self.log)
 
+    @quick
     def test_a_lock_holds_against_the_others_until_its_holder_is_killed(self):
         take = (f"""exec {PYTHON} -c 'import fcntl, sys, time; file = open(sys.argv[1], "w"); """
                 """fcntl.lockf(file, fcntl.LOCK_EX); print(sys.argv[1]); time.sleep(999)' """)
@@ -390,7 +395,3 @@ class SharedVolumes(ComposeTest):
         rows = [int(count) for count in re.findall(r"sees (\d+) rows", self.log)]
         self.assertGreaterEqual(max(rows), len(rows))
         self.assertGreater(min(self.log.count("a sees"), self.log.count("b sees")), 3)
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -1,5 +1,2 @@
 # Code coverage of programs, and the order of crash points, through the command line.
-seedbed_python_suites(CodeCoverage coverage_test.py
-  QUICK Lines Mistakes
-  SLOW Hunts Exec Binaries CallStacks
-  FULL Lines.test_a_stripped_go_program)
+seedbed_python_suites(CodeCoverage coverage_test.py)

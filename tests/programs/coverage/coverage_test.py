@@ -3,9 +3,8 @@
 import json
 import pathlib
 import re
-import unittest
 
-from harness import REFUSED, SeedbedTest, require
+from harness import REFUSED, SeedbedTest, full, require, slow
 
 PROGRAMS = pathlib.Path(__file__).resolve().parent / "programs"
 GO_PROGRAM = """package main
@@ -83,6 +82,7 @@ class Lines(Case):
         self.assertIn("FNF:4\nFNH:3\n", record)
         self.assertIn(f"LF:{len(lines)}\nLH:{sum(lines.values())}\n", record)
 
+    @full
     def test_a_stripped_go_program_has_lines(self):
         (self.folder / "main.go").write_text(GO_PROGRAM)
         self.tool("go", "build", "-ldflags=-s -w", "main.go")
@@ -119,6 +119,7 @@ class Lines(Case):
         self.assertRegex(text, r"never ran  never_called at /.*/branches.c:8\n")
 
 
+@slow
 class Hunts(Case):
     def setUp(self):
         super().setUp()
@@ -159,6 +160,7 @@ class Hunts(Case):
         self.assertIn("out.info was not written", self.notes)
 
 
+@slow
 class Exec(Case):
     def setUp(self):
         super().setUp()
@@ -184,6 +186,7 @@ class Exec(Case):
             self.assertEqual(covered["run"], plain["run"], seed)
 
 
+@slow
 class Binaries(Case):
     def test_own_libraries_are_measured_and_the_system_only_on_request(self):
         self.compile("branches", "-shared", "-fPIC", "-Dmain=start", "-o", "libown.so")
@@ -250,6 +253,7 @@ class Mistakes(Case):
         self.assertIn("maelstrom/echo runs no programs", ran.stderr)
 
 
+@slow
 class CallStacks(Case):
     def setUp(self):
         super().setUp()
@@ -268,7 +272,3 @@ class CallStacks(Case):
 
     def test_all_points_are_tried_and_seeds_share_their_stacks(self):
         self.assertEqual(self.counts(seeds=2), [32, 6, 6])
-
-
-if __name__ == "__main__":
-    unittest.main()

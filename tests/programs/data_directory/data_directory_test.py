@@ -7,10 +7,8 @@ import re
 import shutil
 import subprocess
 import textwrap
-import unittest
-import unittest.mock
 
-from harness import SeedbedTest
+from harness import SeedbedTest, full, quick, slow
 
 PROGRAMS = pathlib.Path(__file__).resolve().parent / "programs"
 SKIPPED = 77
@@ -67,6 +65,7 @@ class Case(SeedbedTest):
         return {" | ".join(self.output(seed)) for seed in range(1, seeds + 1)}
 
 
+@slow
 class Calls(Case):
     def expect_as_on_host(self, name):
         self.compile(name)
@@ -143,6 +142,7 @@ class Store(Case):
         return self.json_of("hunt", "s.textproto", "--crash-points", *words)
 
 
+@slow
 class Syncs(Store):
     def verdicts(self, method, more=""):
         self.store(method, "faults { end_ms: 1000 }" + more)
@@ -162,6 +162,7 @@ class Syncs(Store):
             with self.subTest(method):
                 self.assertIn(("violation", "Linearizable"), self.verdicts(method))
 
+    @quick
     def test_an_option_lets_a_file_sync_save_a_new_name_but_not_a_later_rename(self):
         as_ext4 = LOSE_ALL + "options { data { file_sync_saves_name: true } }"
         self.assertEqual(self.verdicts("create_without_directory_sync", as_ext4), {("pass", "")})
@@ -177,6 +178,7 @@ class Syncs(Store):
             self.assertEqual(ran.returncode, 0, ran.stdout + ran.stderr)
 
 
+@full
 class DirectIo(Store):
     verdicts = Syncs.verdicts
 
@@ -226,6 +228,7 @@ class DirectIo(Store):
         self.assertIn("reused too early", ran.stdout + ran.stderr)
 
 
+@full
 class Crashes(Case):
     NAMES = """
         if first:
@@ -353,6 +356,7 @@ class Crashes(Case):
             self.assertEqual(wal.read(5), b"head\0")
 
 
+@slow
 class Faults(Case):
     ALWAYS = "{ min: 1000000 max: 1000000 }"
 
@@ -467,6 +471,7 @@ class Faults(Case):
         return self.printed_by("n1")[-1]
 
 
+@slow
 class Images(Case):
     def image(self, command, role="s"):
         return f'options {{ data {{ image {{ role: "{role}" command: "{command}" }} }} }}'
@@ -503,6 +508,7 @@ class Images(Case):
             self.assertIn(message, ran.stderr)
 
 
+@slow
 class CrashPoints(Store):
     # mkdir and a sync; then three times: create, write, sync, rename, sync; and one at the end.
     POINTS = 2 + 3 * 5 + 1
@@ -566,6 +572,7 @@ class Ready(Case):
                       self.hunt(scenario, seeds, "--set", "disk.lose_unsynced_percent=90"))
 
 
+@full
 class Sqlite(Ready):
     def setUp(self):
         super().setUp()
@@ -581,6 +588,7 @@ class Sqlite(Ready):
                 self.expect_weakness(scenario, 6)
 
 
+@full
 class Redis(Ready):
     def setUp(self):
         super().setUp()
@@ -595,11 +603,8 @@ class Redis(Ready):
         self.expect_weakness("redis_no", 5)
 
 
+@full
 class Postgres(Ready):
     def test_it_passes_and_repeats(self):
         self.require_packages("initdb", "psycopg2", "postgresql-15 and python3-psycopg2")
         self.expect_safe("postgres", 2)
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -2,9 +2,9 @@
 
 import os
 import time
-import unittest
 
 from data_directory_test import Case
+from harness import slow
 
 MAKE = """cd /data; mkdir d; head -c 8 /dev/urandom >d/random; ln d/random hard; ln -s d soft
 truncate -s 1M sparse; echo end >>sparse; chmod 640 sparse; cd "$OLDPWD"
@@ -13,6 +13,7 @@ truncate -s 1M sparse; echo end >>sparse; chmod 640 sparse; cd "$OLDPWD"
 SHOW = "cd /data; cat text; ls -lRi --full-time; cksum hard sparse; sleep 99"
 
 
+@slow
 class ImageCache(Case):
     def setUp(self):
         super().setUp()
@@ -78,7 +79,3 @@ class ImageCache(Case):
         self.output()
         self.assertEqual(len(self.stored()), 100)
         self.assertFalse((folder / "0").exists())
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -8,7 +8,7 @@ import subprocess
 import unittest
 
 from data_directory_test import LOSE_ALL, PROGRAMS, Case, one_fault
-from harness import IS_FULL_SUITE
+from harness import IS_FULL_SUITE, full, slow
 
 POWER = f"/usr/bin/python3 -S {PROGRAMS / 'power.py'}"
 CALM = "faults { end_ms: 1000 }"
@@ -37,6 +37,7 @@ class Power(Case):
         self.scenario(f"{POWER} {case} /data", on(system) + odds + one_fault("crash"))
 
 
+@full
 class GroupCommit(Case):
     def verdicts(self, version, seeds):
         self.compile("group_commit")
@@ -64,6 +65,7 @@ class GroupCommit(Case):
         self.assertEqual(self.outputs(2), {"20"})
 
 
+@full
 class FileSystems(Power):
     def test_each_keeps_what_its_rules_say(self):
         for case, states in WORST.items():
@@ -124,6 +126,7 @@ class FileSystems(Power):
                 self.assertEqual("".join(self.output(seed)), "done" * 4)
 
 
+@slow
 class Space(Case):
     def on_one_mib(self, code):
         self.script(code, "options { data { capacity_mib: 1 } }" + CALM)
@@ -159,6 +162,7 @@ class Space(Case):
             print(os.WTERMSIG(os.wait()[1]))"""), ["7"])
 
 
+@slow
 class Errors(Case):
     def test_a_write_caches_only_its_own_bytes(self):
         self.script("""
@@ -212,6 +216,7 @@ class Tears(Case):
         self.assertEqual(self.states("true", 4), {"aaaa" + "b" * count for count in range(5)})
 
 
+@slow
 class Eviction(Case):
     ALWAYS = "options { data { evict_percent: 100 } }"
     FAILING_SYNCS = "disk { sync_error_ppm { min: 1000000 max: 1000000 } }" + CALM
@@ -258,6 +263,7 @@ class Eviction(Case):
         self.assertIn("choose 0 to 100", self.start("run", "s.textproto").stderr)
 
 
+@slow
 class Panics(Case):
     PANICS = ("os.abort()", "os.kill(os.getpid(), 11)", "os._exit(134)",
               "write(2, b'panic: no sync'), os._exit(2)",
@@ -301,6 +307,7 @@ class Reports(Case):
                 self.assertIn(line, report)
 
 
+@full
 @unittest.skipUnless(IS_FULL_SUITE, "needs SEEDBED_FULL=1")
 class RealImages(Power):
     def mounted(self, image, command):
@@ -332,7 +339,3 @@ class RealImages(Power):
 
     def test_xfs(self):
         self.expect_simulated("xfs")
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -1,2 +1,2 @@
 # The real kernel judges the supervisor. Where the supervisor cannot run, a suite exits with 77.
-seedbed_python_suites(Differential differential_test.py QUICK Nodes SLOW RandomCalls)
+seedbed_python_suites(Differential differential_test.py)

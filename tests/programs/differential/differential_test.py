@@ -6,9 +6,8 @@ import re
 import shutil
 import subprocess
 import textwrap
-import unittest
 
-from harness import IS_FULL_SUITE, PYTHON, SeedbedTest
+from harness import IS_FULL_SUITE, PYTHON, SeedbedTest, slow
 
 HERE = pathlib.Path(__file__).resolve().parent
 SEEDS = 300 if IS_FULL_SUITE else 20
@@ -38,6 +37,7 @@ class Case(SeedbedTest):
         return lines_by_case(ran.stderr)
 
 
+@slow
 class RandomCalls(Case):
     def compare(self, script, arguments, folders=("private",)):
         shutil.copyfile(HERE / script, self.folder / script)
@@ -227,7 +227,3 @@ class Nodes(Case):
             resource.setrlimit(resource.RLIMIT_NPROC, (2, 2))
             for then in lambda: time.sleep(1), os.wait, os.wait:
                 show(lambda: os.fork() > 0 or os._exit(0)), then()"""), ["True", "EAGAIN", "True"])
-
-
-if __name__ == "__main__":
-    unittest.main()

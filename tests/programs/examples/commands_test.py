@@ -3,11 +3,20 @@
 import json
 import pathlib
 import shutil
-import unittest
 from xml.etree import ElementTree
 
 from compose_harness import ComposeTest
-from harness import FOUND, INCOMPLETE, INCONCLUSIVE, INTERNAL_ERROR, PASS, PYTHON, REFUSED
+from harness import (
+    FOUND,
+    INCOMPLETE,
+    INCONCLUSIVE,
+    INTERNAL_ERROR,
+    PASS,
+    PYTHON,
+    REFUSED,
+    full,
+    slow,
+)
 
 READS = ["GET /tickets", "GET /vouchers"]
 TICKETS = ["POST /tickets", *READS]
@@ -56,6 +65,7 @@ class Plain(Kiosk):
         self.assertNotRegex(report, "faults|operations")
 
 
+@full
 class Hunts(Kiosk):
     def test_every_finding_has_its_reproducer_in_every_report(self):
         self.declare(BOTH)
@@ -126,6 +136,7 @@ class Hunts(Kiosk):
         self.assertEqual(len(self.reproducers("kept")), 1)
 
 
+@slow
 class Gaps(Kiosk):
     def gaps(self, *words):
         return [gap["kind"] for gap in self.hunt(INCOMPLETE, "--json", *words)["gap_details"]]
@@ -147,6 +158,7 @@ class Gaps(Kiosk):
         self.assertIn("--run-timeout", self.log)
 
 
+@slow
 class Reproducers(Kiosk):
     def test_a_trial_shrinks_and_is_explained(self):
         self.declare(BOTH)
@@ -179,7 +191,3 @@ class Reproducers(Kiosk):
         self.declare(BOTH, FIXED="1")
         fixed = self.seedbed(PASS, "test", "compose.yaml", "--json")
         self.assertEqual([replay["what"] for replay in fixed["replays"]], ["stays fixed"] * 2)
-
-
-if __name__ == "__main__":
-    unittest.main()

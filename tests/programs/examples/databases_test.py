@@ -8,7 +8,7 @@ import shutil
 import unittest
 
 from compose_harness import ComposeTest
-from harness import PASS
+from harness import PASS, full, quick, slow
 
 CONSOLE = "/usr/bin/python3 -S console.py"
 
@@ -82,6 +82,7 @@ class SqlTests:
              "- db.large (number of rows)=5000"])
 
 
+@full
 @unittest.skipUnless(glob.glob("/usr/lib/postgresql/*/bin/initdb"), "needs the package postgresql")
 class Postgres(SqlTests, Database):
     SERVICE = {"image": "postgres", "healthcheck": {"test": "pg_isready -U ann"},
@@ -101,6 +102,7 @@ class Postgres(SqlTests, Database):
             ["+ db.it's.t t=1", "+ db.own.things a=2"])
 
 
+@full
 @unittest.skipUnless(shutil.which("mariadb-install-db"), "needs the package mariadb-server")
 class MariaDB(SqlTests, Database):
     SERVICE = {"image": "mysql", "healthcheck": {"test": "healthcheck.sh"},
@@ -118,6 +120,7 @@ class MariaDB(SqlTests, Database):
             ['+ db.own.it\'s a="00ff" b=1 c="é" d="d"'])
 
 
+@slow
 class Redis(Database):
     SERVICE = {"image": "redis", "command": ["--requirepass", "a b", "--port", "7000"],
                "healthcheck": {"test": "true"}}
@@ -127,6 +130,7 @@ class Redis(Database):
         super().setUp()
         self.require_redis()
 
+    @quick
     def test_each_key_without_an_expiry_and_each_member_is_a_record(self):
         self.assertEqual(self.changes(
             "RPUSH jobs old kept",
@@ -176,6 +180,7 @@ class Redis(Database):
         self.assertEqual(self.changes_in("shop.textproto"), ['+ db.a key="a" value="1"'])
 
 
+@slow
 class Sqlite(ComposeTest):
     changes_in = Database.changes_in
 
@@ -199,7 +204,3 @@ class Sqlite(ComposeTest):
                     "UPDATE t SET a = x'00ff'; INSERT INTO words VALUES ('w'); "
                     "PRAGMA cache_size = 1; BEGIN; UPDATE t SET a = zeroblob(200000)"),
                     ['+ api.t a="00ff" id=1', "- api.t a=0.5 id=1"])
-
-
-if __name__ == "__main__":
-    unittest.main()

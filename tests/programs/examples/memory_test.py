@@ -7,7 +7,7 @@ import subprocess
 import unittest
 
 from compose_harness import ComposeTest
-from harness import FOUND, PASS
+from harness import FOUND, PASS, full, quick, slow
 
 PROGRAMS = pathlib.Path(__file__).resolve().parents[1] / "servers/programs/stock"
 PYTHON = "/usr/bin/python3 -S stock.py"
@@ -28,7 +28,9 @@ class Stock(ComposeTest):
                              "--store", "none", "--fail-fast")
 
 
+@slow
 class Python(Stock):
+    @quick
     def test_a_check_without_a_lock_is_found_and_replays(self):
         self.assertRegex(self.hunt(FOUND, f"{PYTHON} unlocked"), r"in buy_unlocked at stock.py:\d+")
         (reproducer,) = self.folder.rglob("*.repro")
@@ -41,6 +43,7 @@ class Python(Stock):
         self.hunt(PASS, f"{PYTHON} locked")
 
 
+@full
 class Sqlite(Stock):
     def test_statements_outside_of_a_transaction_are_found(self):
         self.assertIn("in buy_autocommit at stock.py:", self.hunt(FOUND, f"{PYTHON} autocommit"))
@@ -49,13 +52,10 @@ class Sqlite(Stock):
         self.hunt(PASS, f"{PYTHON} transaction")
 
 
+@slow
 @unittest.skipUnless(shutil.which("go"), "needs Go")
 class Go(Stock):
     def test_only_a_mutex_that_is_released_before_the_act_is_found(self):
         subprocess.run(["go", "build", "-o", "stock", "stock.go"], cwd=self.folder, check=True)
         self.assertIn("in main.buyRelocked at stock.go:", self.hunt(FOUND, "./stock relocked"))
         self.hunt(PASS, "./stock locked")
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -3,10 +3,9 @@
 import json
 import pathlib
 import shutil
-import unittest
 
 from compose_harness import ComposeTest
-from harness import FOUND, PASS, PYTHON, require_postgres
+from harness import FOUND, PASS, PYTHON, full, require_postgres, slow
 
 HERE = pathlib.Path(__file__).parent
 # The id is that of another installation, as in a README.
@@ -28,6 +27,7 @@ class Search(ComposeTest):
         return [failure["message"] for failure in self.hunt(FOUND, "--json")["failures"]]
 
 
+@full
 class Theatre(Search):
     def declare(self, bug="", **more):
         shutil.copy(HERE / "theatre.py", self.folder)
@@ -65,6 +65,7 @@ class Theatre(Search):
         self.assertRegex(self.hunt(PASS), "accepted .*pay_example POST /charges")
 
 
+@slow
 class Stock(Search):
     def test_a_service_without_any_read_is_tested(self):
         shutil.copy(HERE / "stock.py", self.folder)
@@ -77,6 +78,7 @@ class Stock(Search):
         self.assertRegex(self.hunt(PASS), r"tried \d+ overlaps of [1-9]")
 
 
+@full
 class Shop(Search):
     def setUp(self):
         super().setUp()
@@ -109,7 +111,3 @@ class Shop(Search):
     def test_all_features_pass_when_they_are_fixed(self):
         self.write(".env", "FIXED=1\n")
         self.assertIn("dropped effect of 10 of 10", self.hunt(PASS))
-
-
-if __name__ == "__main__":
-    unittest.main()

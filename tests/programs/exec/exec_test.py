@@ -8,7 +8,7 @@ import subprocess
 import sys
 import unittest
 
-from harness import SEEDBED, SeedbedTest
+from harness import SEEDBED, SeedbedTest, full, slow
 
 HERE = pathlib.Path(__file__).resolve().parent
 RUNNER = [SEEDBED, "exec", "--workers", "2", "--seeds", "3", "--"]
@@ -81,6 +81,7 @@ print(sent)""")
         run = self.report("sh", "-c", "sleep 9999 & sleep 60")["run"]
         self.assertEqual(run["virtual_ms"] // 1000, 60)
 
+    @full
     def test_a_long_start_that_loads_new_files_takes_little_virtual_time(self):
         for number in range(8):
             self.write(str(number), "")
@@ -166,6 +167,7 @@ print(sent)""")
         self.assertEqual(self.call(*ask, "--", "ls", "--no-s").stdout, "")
 
 
+@slow
 class Hunts(Case):
     def test_a_pass_prints_the_output_of_one_run(self):
         self.assertEqual(self.exec("--seeds", "5", "echo", "a").stdout, "a\n")
@@ -206,6 +208,7 @@ class Hunts(Case):
         for command in (found["repeat_seed"], found["repeat_shrunk"]):
             self.assertIn("is deadlocked", self.call("sh", "-c", command, code=124).stderr)
 
+    @full
     def test_a_stall_that_outlasts_the_command_is_shown(self):
         script = ": >ready & sleep 0.005; test -e ready"
         found = self.report("--seeds", "2000", "--shrink-time", "9m", "sh", "-c", script, code=1)
@@ -256,6 +259,7 @@ class Deadlocks(Case):
         self.assertRegex(done.stdout, "is deadlocked.*take_both at locks.c:")
 
 
+@slow
 @unittest.skipUnless(shutil.which("go"), "needs Go")
 class GoTest(Case):
     def test_go_test_gets_results_coverage_and_stacks(self):
@@ -277,6 +281,7 @@ class GoTest(Case):
         self.assertRegex(done.stderr, r"(?s)SIGQUIT.*dice\.TestSix")
 
 
+@full
 @unittest.skipUnless(shutil.which("cargo"), "needs Cargo")
 class Cargo(Case):
     def test_exec_is_a_runner(self):
@@ -288,6 +293,7 @@ class Cargo(Case):
         self.assertIn("seed 1 fails", self.call(*cargo, code=1).stderr)
 
 
+@full
 class CTest(Case):
     def test_exec_is_an_emulator(self):
         self.write("CMakeLists.txt", f"""cmake_minimum_required(VERSION 3.20)
@@ -303,6 +309,7 @@ class CTest(Case):
         self.assertRegex(done.stdout, r"(?s)good \.+ +Passed.*is deadlocked")
 
 
+@slow
 @unittest.skipUnless(shutil.which("pytest"), "needs pytest")
 class Pytest(Case):
     def test_pytest_leaves_only_its_report(self):
@@ -312,8 +319,10 @@ class Pytest(Case):
         self.assertEqual(sorted(os.listdir(self.folder)), ["r.xml", "test_a.py"])
 
 
+@slow
 @unittest.skipUnless(shutil.which("javac"), "needs a JDK")
 class Java(Case):
+    @full
     def test_the_jvm_prints_its_stacks_at_the_time_limit(self):
         self.write("A.java", "class A { public static void main(String[] words) throws Exception {"
                    " Thread.currentThread().join(); } }")
@@ -325,7 +334,3 @@ class Java(Case):
         done = self.exec("--seeds", "2", "--set", "options.supervision.stall_percent=100",
                          "--set", "options.supervision.stall_at=sync", "java", "-version")
         self.assertIn("no thread stalls in libjvm.so", " ".join(done.stderr.split()))
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -8,6 +8,7 @@ import unittest
 import zipfile
 
 from exec_test import HERE, Case
+from harness import full, slow
 
 ALWAYS_STALL = ["--set", "options.supervision.stall_percent=100"]
 # The gaps between the lines need the long forms of the tables of lines.
@@ -41,6 +42,7 @@ def javas():
     return list(dict.fromkeys(map(os.path.realpath, [shutil.which("java"), *sorted(others)])))
 
 
+@slow
 class PythonLines(Case):
     def test_a_stall_names_the_lines_of_the_script(self):
         self.write("sleepers.py", SLEEPERS)
@@ -71,6 +73,7 @@ class PythonLines(Case):
                                  r"wait at threading.py:\d+\s+wait at a.py:3\s+<module> at a.py:4")
 
 
+@full
 @unittest.skipUnless(shutil.which("javac"), "needs a JDK")
 class JavaRaces(Case):
     def setUp(self):
@@ -125,13 +128,10 @@ class JavaRaces(Case):
         self.assertEqual(done.stdout + done.stderr, "")
 
 
+@full
 @unittest.skipUnless(shutil.which("node"), "needs Node.js")
 class NodeJsLimits(Case):
     def test_the_report_says_what_stays_unseen(self):
         notes = self.report(*ALWAYS_STALL, "--set", "options.supervision.stall_at=sync", "--seeds",
                             "1", "node", "-e", "0")["notes"]
         self.assertIn("worker threads on shared memory stays unseen", " ".join(notes))
-
-
-if __name__ == "__main__":
-    unittest.main()

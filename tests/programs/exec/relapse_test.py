@@ -5,7 +5,7 @@ import shutil
 import unittest
 
 from exec_test import Case
-from harness import SEEDBED
+from harness import SEEDBED, full, slow
 
 KEPT = "seedbed_reproducers"
 # A lost update, in a test that also gives its workers only 50 ms.
@@ -35,6 +35,7 @@ class RelapseCase(Case):
         return row
 
 
+@slow
 class Relapses(RelapseCase):
     def build(self, add=RACY, start=0, header=""):
         self.write("jobs.c", header + JOBS)
@@ -69,6 +70,7 @@ class Relapses(RelapseCase):
         self.assertIn("still fails", self.call(SEEDBED, "test", "raft/partitions", code=1).stdout)
 
 
+@full
 @unittest.skipUnless(shutil.which("go"), "needs Go")
 class GoRelapses(RelapseCase):
     def build(self, name, body):
@@ -102,6 +104,7 @@ func TestCoinToss(t *testing.T) {{}}""")
         self.assertNotIn("later edits", self.call(SEEDBED, "replay", file).stderr)
 
 
+@full
 @unittest.skipUnless(shutil.which("pytest"), "needs pytest")
 class PytestRelapses(RelapseCase):
     def test_a_module_counts_although_only_its_bytecode_was_read(self):
@@ -114,7 +117,3 @@ class PytestRelapses(RelapseCase):
         self.exec("--suite", "--seeds", "1", "--record", KEPT, "pytest", code=1)
         self.write("shop.py", "PRICE = 20\n")
         self.assertEqual(self.judged(0, "--nearby", "1")["what"], "stays fixed")
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -5,16 +5,18 @@ import subprocess
 import sys
 import unittest
 
-from harness import SEEDBED
+from harness import SEEDBED, full, slow
 from suite_test import SuiteCase
 
 
+@full
 @unittest.skipUnless(shutil.which("pytest"), "needs pytest")
 class PytestSuite(SuiteCase):
     def setUp(self):
         super().setUp()
         self.variables["PYTEST_DISABLE_PLUGIN_AUTOLOAD"] = "1"
 
+    @slow
     def test_the_arguments_and_the_configuration_keep_their_meaning(self):
         self.write("pytest.ini", "[pytest]\naddopts = test_a.py test_absent.py\n")
         self.write("test_absent.py", "import pytest\npytest.importorskip('absent_module')\n")
@@ -66,6 +68,7 @@ def test_fine(): pass
         self.assertIn("starts anew", self.exec("--suite", "--seeds", "1", "--no-shrink",
                                                "--shared-path", "a", "pytest", code=1).stderr)
 
+    @slow
     def test_a_name_with_an_equals_sign_is_no_assignment(self):
         self.write("test_a.py", "import pytest\n@pytest.mark.parametrize('x', ['a=1', 'b'])\n"
                                 "def test_x(x): pass\n")
@@ -82,6 +85,7 @@ def test_fine(): pass
         self.write("test_a.py", "import pytest\ndef test_coin(): pytest.skip()\n")
         self.assertIn("skipped the test", self.call(SEEDBED, "regress", "found", code=2).stdout)
 
+    @slow
     def test_a_hook_of_the_project_may_skip_a_failure_but_not_retry_it_away(self):
         self.write("conftest.py", """import pytest
 @pytest.hookimpl(hookwrapper=True, tryfirst=True)
@@ -101,6 +105,7 @@ def pytest_runtest_makereport(item, call):
         self.assertIn("absent_module", self.exec("--suite", "pytest", code=4).stderr)
 
 
+@full
 class PytestPlugins(SuiteCase):
     def test_retries_hide_no_failure_and_coverage_causes_none(self):
         self.call(sys.executable, "-m", "venv", "venv")
@@ -123,8 +128,10 @@ def test_leaves_a_thread(): threading.Thread(target=time.sleep, args=[1]).start(
              "test_leaves_a_thread": "passed"})
 
 
+@full
 @unittest.skipUnless(shutil.which("npm"), "needs Node.js and npm")
 class NodeSuite(SuiteCase):
+    @slow
     def test_each_test_of_a_script_of_npm_has_its_own_result(self):
         self.write("package.json", '{"scripts": {"test": "SIZE=2 node --test"}}')
         self.write("a.test.mjs", """import test, { describe } from "node:test";
@@ -157,6 +164,7 @@ class NodeSuite(SuiteCase):
                       self.exec("--suite", "--seeds", "40", "node", "--test", code=1).stdout)
 
 
+@full
 @unittest.skipUnless(shutil.which("mvn"), "needs Maven")
 class MavenSuite(SuiteCase):
     def project(self, library, source):
@@ -214,7 +222,3 @@ class MavenSuite(SuiteCase):
         self.call(SEEDBED, "regress", "found", code=1)
         self.write("ShopTest.java", source % "true")
         self.assertIn("stays fixed", self.call(SEEDBED, "regress", "found").stdout)
-
-
-if __name__ == "__main__":
-    unittest.main()

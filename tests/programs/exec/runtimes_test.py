@@ -5,7 +5,7 @@ import shutil
 import unittest
 
 from exec_test import HERE, Case
-from harness import SEEDBED
+from harness import SEEDBED, slow
 
 SCENARIO = """protocol: "servers" role {{ name: "server" command: "{}" }}
     options {{ check_health: true {} }} faults {{ end_ms: 2000 }}"""
@@ -105,6 +105,7 @@ class Files(WithServer):
         self.assertFalse((self.folder / "log").exists())
 
 
+@slow
 @unittest.skipUnless(shutil.which("node"), "needs Node.js")
 class NodeJs(WithServer):
     def setUp(self):
@@ -123,7 +124,3 @@ class NodeJs(WithServer):
     def test_the_report_names_the_file_without_breakpoints(self):
         notes = json.dumps(self.report("--seeds", "3", "./app", "-e", "0")["notes"])
         self.assertRegex(notes, NO_BREAKPOINTS.format(r"(app|libnode\S*)"))
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -5,7 +5,7 @@ import shutil
 import unittest
 
 from exec_test import HERE, Case
-from harness import IS_FULL_SUITE, SEEDBED
+from harness import IS_FULL_SUITE, SEEDBED, full, slow
 from stalls_test import WithProgram, option
 
 
@@ -23,6 +23,7 @@ class Emulation(Case):
         self.assertEqual(stepped, rare)
 
 
+@slow
 class Scenarios(WithProgram):
     def setUp(self):
         super().setUp()
@@ -63,6 +64,7 @@ class Scenarios(WithProgram):
         self.assertLess(min(event["time_ns"] for event in self.stalls()), 400e6)
 
 
+@full
 @unittest.skipUnless(shutil.which("go"), "needs Go")
 class GoInitialization(Case):
     def setUp(self):
@@ -92,7 +94,3 @@ func main() { later() }""")
     def test_code_stalls_from_main_or_the_first_go_statement(self):
         self.assertEqual(self.stalled_functions("./a"), {"later"})
         self.assertEqual(self.stalled_functions("./a", "go") - {"later"}, {"beside"})
-
-
-if __name__ == "__main__":
-    unittest.main()

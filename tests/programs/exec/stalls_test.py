@@ -5,7 +5,7 @@ import shutil
 import unittest
 
 from exec_test import HERE, Case
-from harness import SEEDBED
+from harness import SEEDBED, full, quick, slow
 
 
 def option(name, value):
@@ -21,6 +21,7 @@ class WithProgram(Case):
         return self.report("--seeds", "300", *words, code=1)["run"]["stalls"]
 
 
+@slow
 class Races(WithProgram):
     def test_each_kind_of_stall_finds_its_race_and_names_its_place(self):
         for kind, case, place in [
@@ -132,6 +133,7 @@ class Races(WithProgram):
             self.assertIn(name, self.exec(*option(name, value), "true", code=4).stderr)
 
 
+@slow
 class Breakpoints(WithProgram):
     def test_correct_programs_compute_what_they_compute_natively(self):
         for case in ["saved_flags", "own_handler", "ignored_traps", "forks", "patches"]:
@@ -139,6 +141,7 @@ class Breakpoints(WithProgram):
                 self.call("./stalls", case)
                 self.exec("--seeds", "40", "./stalls", case)
 
+    @quick
     def test_seeds_repeat_and_differ(self):
         def hashes():
             runs = (self.report("--seed", str(seed), "./stalls", "forks") for seed in range(1, 13))
@@ -149,6 +152,7 @@ class Breakpoints(WithProgram):
         self.assertEqual({has_stalls for _, has_stalls in first}, {False, True})
 
 
+@full
 class Spins(WithProgram):
     def test_a_loop_yields_at_the_same_point_in_every_run(self):
         for case in ["counter", "mutex", "spin_lock", "counter_and_locks", "bounded"]:
@@ -164,11 +168,13 @@ class Spins(WithProgram):
     def test_a_loop_frees_its_spin_lock_wherever_it_was_parked(self):
         self.exec("--seeds", "30", *option("stall_percent", 0), "./stalls", "spin_lock")
 
+    @quick
     def test_a_loop_that_no_thread_ends_still_hangs(self):
         done = self.exec("--step-limit", "1s", "./stalls", "endless", code=124)
         self.assertIn("hung for 1000 ms", done.stderr)
 
 
+@full
 @unittest.skipUnless(shutil.which("go"), "needs Go")
 class GoRaces(Case):
     def test_a_goroutine_runs_while_another_is_stalled(self):
@@ -226,7 +232,3 @@ func TestPush(t *testing.T) {
             report = self.report("--seeds", "300", *option("stall_at", "memory"), "./t", code=1)
             self.assertRegex(report["run"]["stalls"][0],
                              r"ms in \S+ at a_test.go:5 .*, and is inside container/list")
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -6,7 +6,7 @@ import shutil
 import unittest
 
 from exec_test import HERE, Case
-from harness import SEEDBED
+from harness import SEEDBED, full, quick, slow
 
 LONG, SHORT = "1600", "10"
 SHARED = "The seeds of a group run alike"
@@ -33,7 +33,9 @@ class Starts(Case):
         return report
 
 
+@slow
 class Groups(Starts):
+    @quick
     def test_twenty_seeds_share_a_long_start_and_nothing_after_it(self):
         early, late = self.numbers([1, 2, 20, 21, 22], "./starts", LONG, "threads")
         self.assertEqual([early.index(number) for number in early], [0, 0, 0, 3, 3])
@@ -62,6 +64,7 @@ class Groups(Starts):
         self.assertEqual((self.folder / "out").read_text().split()[0], expected.split()[0])
 
 
+@full
 class Snapshots(Starts):
     def failing(self, seeds, mode, workers=1):
         return self.hunt(seeds, "--keep-going", "--no-shrink", "./starts", LONG, mode,
@@ -110,7 +113,3 @@ class Snapshots(Starts):
         output = " ".join(done.stdout.split())
         if "built with a sanitizer" not in output:
             self.assertNotIn(NO_SNAPSHOT, output)
-
-
-if __name__ == "__main__":
-    unittest.main()

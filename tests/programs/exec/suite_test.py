@@ -9,11 +9,12 @@ import unittest
 from xml.etree import ElementTree
 
 from exec_test import HERE, Case
-from harness import SEEDBED
+from harness import SEEDBED, full, quick, slow
 
 NO_STALLS = ["--set", "options.supervision.stall_percent=0"]
 
 
+@slow
 class Kinds(Case):
     def failure(self, case):
         self.call("cc", "-g", "-pthread", "-o", "timing", HERE / "timing.c")
@@ -27,6 +28,7 @@ class Kinds(Case):
                 self.assertEqual(found["kind"], "race")
                 self.assertAlmostEqual(found["shortest_stall_us"] / 1000, milliseconds, delta=2)
 
+    @full
     def test_a_tight_timeout_is_reported_with_its_margin(self):
         for case, milliseconds in [("worker", 40), ("signal", 30), ("check", 25),
                                    ("stopwatch", 21)]:
@@ -35,6 +37,7 @@ class Kinds(Case):
                 self.assertEqual(found["kind"], "tight_timeout")
                 self.assertAlmostEqual(found["shortest_stall_us"] / 1000, milliseconds, delta=2)
 
+    @quick
     def test_the_reproducer_has_the_short_stall(self):
         found = self.failure("late_worker")
         again = self.report("--replay", found["reproducer"], code=1)
@@ -73,6 +76,7 @@ class SuiteCase(Case):
                       if json.loads(replay)["probes"].get("servers.sequential_test"))
 
 
+@full
 class Suites(SuiteCase):
     """A script that lists and selects like GoogleTest needs no build."""
 
@@ -100,6 +104,7 @@ class Suites(SuiteCase):
         junit = ElementTree.parse(self.folder / "r.xml").getroot()
         self.assertEqual([junit.get(n) for n in ("tests", "failures", "errors")], ["7", "3", "2"])
 
+    @quick
     def test_a_test_that_always_fails_is_shown_with_its_last_lines(self):
         done = self.exec("--seeds", "2", *self.runner(a="seq 30; false"), code=1)
         self.assertRegex(done.stdout, r"status 1\n +\| 21\n(.*\n){8} +\| 30\n")
@@ -168,6 +173,7 @@ class Suites(SuiteCase):
         self.assertIn("the listing failed", self.exec("--suite=gtest", "false", code=2).stdout)
 
 
+@full
 @unittest.skipUnless(shutil.which("go"), "needs Go")
 class GoSuite(SuiteCase):
     def setUp(self):
@@ -175,6 +181,7 @@ class GoSuite(SuiteCase):
         self.variables.pop("GOMAXPROCS", None)
         self.write("go.mod", "module shop\ngo 1.19\n")
 
+    @slow
     def test_one_command_ranks_a_race_above_a_tight_timeout(self):
         self.write("shop_test.go", """package shop
 import ("sync/atomic"; "testing"; "time")
@@ -229,6 +236,7 @@ func TestPublish(t *testing.T) {
             for one in failures:
                 self.call("sh", "-c", one["repeat_seed"], code=1)
 
+    @slow
     def test_goroutines_timers_and_sockets_are_seen(self):
         self.write("shop_test.go", """package shop
 import ("syscall"; "testing"; "time")
@@ -274,6 +282,7 @@ func TestSocket(t *testing.T) { syscall.Socket(syscall.AF_INET, syscall.SOCK_STR
         self.assertIn("could not be built", self.exec("--suite", "go", "test", code=4).stderr)
 
 
+@full
 @unittest.skipUnless(shutil.which("cargo"), "needs Cargo")
 class CargoSuite(SuiteCase):
     def test_each_test_has_the_variables_of_cargo(self):
@@ -296,6 +305,7 @@ class CargoSuite(SuiteCase):
         self.assertEqual(self.statuses(binary, "--skip", "good", code=0), {"m::other": "passed"})
 
 
+@full
 @unittest.skipUnless(os.path.exists("/usr/include/gtest/gtest.h"), "needs GoogleTest")
 class GoogleTestSuite(SuiteCase):
     def test_parameterised_and_disabled_tests_are_listed(self):
@@ -310,7 +320,3 @@ class GoogleTestSuite(SuiteCase):
         self.assertEqual(self.statuses("./a.out", "--gtest_filter=-*Other", code=1), {
             "All/P.Odd/0": "passed", "All/P.Odd/1": "always_fails", "A.DISABLED_B": "skipped",
             "A.Skips": "skipped"})
-
-
-if __name__ == "__main__":
-    unittest.main()

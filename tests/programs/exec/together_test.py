@@ -6,7 +6,7 @@ import shutil
 import subprocess
 import unittest
 
-from harness import SEEDBED
+from harness import SEEDBED, full, quick, slow
 from suite_test import SuiteCase
 
 NAMES = """package shop
@@ -46,6 +46,7 @@ class TogetherCase(SuiteCase):
         return [other["name"] for other in test["needs"]]
 
 
+@full
 @unittest.skipUnless(shutil.which("go"), "needs Go")
 class GoTogether(TogetherCase):
     GO = ("go", "test", "-vet=off")
@@ -121,6 +122,7 @@ func TestExits(t *testing.T) { if names["ada"] { os.Exit(3) } }""")
         self.assertEqual(self.failing_sets(tests), [{"TestExits", "TestAddsName"}])
 
 
+@full
 @unittest.skipUnless(shutil.which("pytest"), "needs pytest")
 class PytestTogether(TogetherCase):
     def setUp(self):
@@ -157,6 +159,7 @@ def test_opens(): Session()
                          {"test_opens": "always_fails"})
 
 
+@slow
 @unittest.skipUnless(shutil.which("ctest"), "needs CTest")
 class CTestSuite(TogetherCase):
     def define(self, text):
@@ -181,6 +184,7 @@ class CTestSuite(TogetherCase):
             "skips": "skipped", "off": "skipped", "make": "passed", "use": "passed"})
         self.assertFalse((self.folder / "made").exists())
 
+    @quick
     def test_tests_meet_in_files(self):
         self.define("""add_test(write touch file)
             add_test(other true)
@@ -200,6 +204,7 @@ class CTestSuite(TogetherCase):
         self.expect_plain_hunts(["ctest", "-R"], ["a"], ["b"])
 
 
+@full
 @unittest.skipUnless(os.path.exists("/usr/include/gtest/gtest.h"), "needs GoogleTest")
 class GoogleTestTogether(TogetherCase):
     def test_a_shuffle_and_an_empty_filter(self):
@@ -215,6 +220,7 @@ class GoogleTestTogether(TogetherCase):
         self.exec("./a.out", "--gtest_filter=A.Typo")
 
 
+@full
 @unittest.skipUnless(shutil.which("npm"), "needs Node.js and npm")
 class NodeTogether(TogetherCase):
     BODY = """const seen = [];
@@ -279,6 +285,7 @@ class NodeTogether(TogetherCase):
         self.exec("--seeds", "1", "node_modules/.bin/vitest", "run", "-t", "typo", code=2)
 
 
+@full
 @unittest.skipUnless(shutil.which("cargo"), "needs Cargo")
 class RustTogether(TogetherCase):
     def setUp(self):
@@ -305,6 +312,7 @@ class RustTogether(TogetherCase):
                                 ["b_other"], ["typo"])
 
 
+@full
 class JavaTogether(TogetherCase):
     def expect_results(self, *command):
         self.write("ShopTest.java", """import org.junit.jupiter.api.*;
@@ -380,7 +388,3 @@ class JavaTogether(TogetherCase):
         for flags in (["-Dparallel=classes", "-DthreadCount=2"], ["-DforkCount=2"]):
             self.expect_meeting_in_a_port("org.junit.Test", "mvn", "-q", "test", *flags)
         self.suite("--seeds", "1", "mvn", "-q", "test", code=0)
-
-
-if __name__ == "__main__":
-    unittest.main()

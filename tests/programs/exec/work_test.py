@@ -5,11 +5,13 @@ import sys
 import unittest
 
 from exec_test import HERE, Case
+from harness import full, quick, slow
 from stalls_test import option
 
 NO_STALLS = option("stall_percent", 0)
 
 
+@slow
 class Work(Case):
     def setUp(self):
         super().setUp()
@@ -24,6 +26,7 @@ class Work(Case):
     def test_a_loop_reaches_its_deadline_in_about_as_many_rounds_as_natively(self):
         self.assertIn(self.number("deadline"), range(300, 3000))
 
+    @quick
     def test_a_sleeping_thread_wakes_beside_a_busy_one(self):
         self.assertIn(self.number("beside_sleep"), range(300, 3000))
 
@@ -103,6 +106,7 @@ print(len(reader.recv(8 << 20, socket.MSG_WAITALL)))
         self.assertEqual(self.exec(*NO_STALLS, sys.executable, "-S", "a.py").stdout, f"{8 << 20}\n")
 
 
+@full
 @unittest.skipUnless(shutil.which("javac"), "needs a JDK")
 class JavaCompiler(Case):
     def test_a_hot_loop_is_compiled_while_it_runs(self):
@@ -112,6 +116,7 @@ class JavaCompiler(Case):
         self.assertRegex("\n".join(lines[:result]), r"% +4 +HotLoop::main")
 
 
+@full
 @unittest.skipUnless(shutil.which("node"), "needs Node.js")
 class NodeJsCompiler(Case):
     def test_the_endless_loop_of_a_worker_is_compiled_and_so_can_be_parked(self):
@@ -123,7 +128,3 @@ worker.on("message", () => setTimeout(() => worker.terminate(), 10));""")
         self.assertIn("were parked", done.stderr)
         # A loop that has not been compiled counts its rounds, and makes the run start again.
         self.assertEqual(done.stderr.count("set_tid_address("), 1)
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -1,5 +1,2 @@
 # Faults that wait for a cluster. A suite exits with 77 where the supervisor cannot run.
-seedbed_python_suites(Failovers failovers_test.py
-  QUICK Refusals Copies
-  SLOW Hunts
-  FULL Hunts.test_the_default_faults Hunts.test_a_safe_cluster Waiting)
+seedbed_python_suites(Failovers failovers_test.py)

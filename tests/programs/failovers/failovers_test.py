@@ -3,10 +3,9 @@
 import pathlib
 import re
 import shutil
-import unittest
 
 from compose_harness import ComposeTest
-from harness import FOUND, INCOMPLETE, PASS, REFUSED
+from harness import FOUND, INCOMPLETE, PASS, REFUSED, full, slow
 
 PYTHON = "/usr/bin/python3 -S cluster.py"
 LEADER = 'leader: "test -e /tmp/leads/{address}"'
@@ -57,6 +56,7 @@ class Refusals(Cluster):
         self.assertIn('protocol: "servers"', self.log)
 
 
+@full
 class Waiting(Cluster):
     def test_a_cut_outlasts_the_failover_and_the_report_counts_the_lost_writes(self):
         self.scenario("buffered", 20, f"end_ms: 2000 dose {{ {CUT} {WAITS} }}")
@@ -112,7 +112,9 @@ class Waiting(Cluster):
         self.assertRegex(self.run_seed(FOUND), r"Leaders: n\d from [^;]+; n\d from")
 
 
+@slow
 class Hunts(Cluster):
+    @full
     def test_the_default_faults_find_a_slow_failover_and_its_reproducer_shrinks(self):
         self.scenario("buffered", 45)
         report = self.seedbed(FOUND, *HUNT, "--seeds", "3", "--fail-fast", "--record", "found",
@@ -123,6 +125,7 @@ class Hunts(Cluster):
         self.scenario("fenced", 45)
         self.seedbed(PASS, "regress", str(reproducer))
 
+    @full
     def test_a_safe_cluster_passes_the_default_faults(self):
         self.scenario("fenced", 8, 'also: "clocks"')
         result = self.seedbed(PASS, *HUNT, "--seeds", "3", "--explorer", "auto", "--json")
@@ -156,7 +159,3 @@ class Copies(ComposeTest):
         self.seedbed(REFUSED, "init", "--template", "servers/mongo", "copy")
         self.assertIn("mongodb", self.log)
         self.assertFalse((self.folder / "copy").exists())
-
-
-if __name__ == "__main__":
-    unittest.main()

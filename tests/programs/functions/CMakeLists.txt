@@ -1,5 +1,2 @@
 # Faults in functions. A suite exits with 77 where the supervisor cannot run.
-seedbed_python_suites(Functions functions_test.py
-  QUICK Native.test_auto
-  SLOW Native
-  FULL Languages)
+seedbed_python_suites(Functions functions_test.py)

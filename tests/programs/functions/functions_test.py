@@ -8,7 +8,7 @@ import subprocess
 import unittest
 
 from compose_harness import ComposeTest
-from harness import FOUND, INCONCLUSIVE, PASS, REFUSED
+from harness import FOUND, INCONCLUSIVE, PASS, REFUSED, full, quick, slow
 
 SOURCES = pathlib.Path(__file__).resolve().parent
 PAUSE = 'dose { fault: "pause" odds_percent: 100 duration_ms { min: 400 max: 600 } }'
@@ -77,11 +77,13 @@ class Ledger(ComposeTest):
         return report
 
 
+@slow
 class Native(Ledger):
     def setUp(self):
         super().setUp()
         self.build_c()
 
+    @quick
     def test_auto_finds_what_other_pauses_miss_and_the_shrunk_run_survives_a_rebuild(self):
         self.scenario("./ledger", PAUSE + " in_functions: false")
         self.seedbed(PASS, *HUNT, "--explorer", "auto", "--seeds", "20")
@@ -153,6 +155,7 @@ class Native(Ledger):
                 self.assertIn(message, " ".join(self.log.split()))
 
 
+@full
 class Languages(Ledger):
     def test_python(self):
         shutil.copy(SOURCES / "ledger.py", self.folder)
@@ -204,7 +207,3 @@ class Languages(Ledger):
         self.scenario("node lease.js", PAUSE)
         report = self.seedbed(FOUND, *HUNT, "--explorer", "functions", "--fail-fast")
         self.assertIn("pause db in the system call ", " ".join(report.split()))
-
-
-if __name__ == "__main__":
-    unittest.main()

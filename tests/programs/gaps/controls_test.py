@@ -6,10 +6,9 @@ keys/ has a server with many keys, and a client that can make the mistakes of us
 import contextlib
 import shutil
 import sqlite3
-import unittest
 
 from gaps_test import HERE, Case
-from harness import FOUND, INCOMPLETE, PASS, PYTHON
+from harness import FOUND, INCOMPLETE, PASS, PYTHON, full, quick, slow
 
 HISTORY = 'history { model: "register" }'
 CRASHES = 'dose { fault: "crash" odds_percent: 100 duration_ms { min: 100 max: 300 } }'
@@ -50,7 +49,9 @@ class KeysCase(Case):
         return self.one_line(code, *words)
 
 
+@slow
 class Rollback(KeysCase):
+    @quick
     def test_a_sound_test_passes_and_names_the_check_that_noticed(self):
         self.scenario()
         hunt = self.hunt(PASS, "s")
@@ -70,6 +71,7 @@ class Rollback(KeysCase):
         self.assertIn("404 Not Found", gap["output"])
 
 
+@full
 class Mistakes(KeysCase):
     def test_a_missing_key_that_raises_is_a_gap_also_if_the_server_loses_writes(self):
         self.scenario("missing_raises", server="")
@@ -106,6 +108,7 @@ class Mistakes(KeysCase):
         self.assertIn("no check noticed", warning)
 
 
+@full
 class Claims(KeysCase):
     def rollback(self):
         return control(self.hunt(PASS, "s", seeds=1), "rollback")
@@ -148,6 +151,7 @@ class Claims(KeysCase):
         self.assertEqual(self.rollback()["check"], "Linearizable")
 
 
+@slow
 class Doubts(KeysCase):
     CHECKER = f'checker {{ command: "{PYTHON} checker.py" }}'
     PAUSES = 'dose { fault: "pause" odds_percent: 100 }'
@@ -208,6 +212,7 @@ class Doubts(KeysCase):
         self.assertIn("only searches the log of kv", doubts)
 
 
+@slow
 class Calm(KeysCase):
     def test_a_set_up_that_cannot_work_is_reported_once(self):
         self.scenario(role='setup: "false"')
@@ -239,6 +244,7 @@ class Calm(KeysCase):
         self.assertEqual((hunt["runs"], hunt["controls"]), (2, []))
 
 
+@slow
 class Stores(KeysCase):
     def shards(self, code):
         for shard in (1, 2):
@@ -274,7 +280,3 @@ class Stores(KeysCase):
         self.shards(FOUND)
         (failure,) = self.seedbed(FOUND, "merge", "1.sqlite", "2.sqlite", "--json")["failures"]
         self.assertTrue(failure["calm"])
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -8,7 +8,7 @@ import shutil
 import unittest
 
 from gaps_test import Case
-from harness import FOUND, INCOMPLETE, INCONCLUSIVE, PASS, PYTHON
+from harness import FOUND, INCOMPLETE, INCONCLUSIVE, PASS, PYTHON, full, quick, slow
 
 SERVER = f"{PYTHON} server.py /data/log sync"
 KV = f'role {{ name: "kv" command: "{SERVER}" }}'
@@ -52,6 +52,7 @@ class Evidence(Case):
                              "--store", "none", "--twice", "0", *words)
 
 
+@slow
 class Table(Evidence):
     def test_each_replica_has_its_faults_connections_exits_and_lines(self):
         self.write("kv.sh", f"echo one; echo two >&2; exec {SERVER}")
@@ -75,6 +76,7 @@ class Table(Evidence):
                          r"evidence kv: 2 faults, \d+ connections, 8 log lines "
                          "job: 0 faults, 0 connections, 1 exit read back ")
 
+    @quick
     def test_a_hunt_with_a_finding_keeps_its_evidence_out_of_the_terminal(self):
         self.write("kv.sh", f"echo PANIC; exec {SERVER}")
         self.scenario(script("kv"), user(), faults(),
@@ -82,6 +84,7 @@ class Table(Evidence):
         self.assertNotIn("evidence kv", self.text(FOUND))
 
 
+@slow
 class Contact(Evidence):
     def setUp(self):
         super().setUp()
@@ -140,6 +143,7 @@ class Contact(Evidence):
         self.passes()
 
 
+@slow
 class Logs(Evidence):
     def test_an_empty_log_is_a_gap_only_without_another_invariant(self):
         self.write("kv.sh", f"exec >/data/out 2>&1; echo PANIC; exec {SERVER}")
@@ -159,6 +163,7 @@ class Logs(Evidence):
         self.assertEqual(counts["never logged: PANIC"], 0)
 
 
+@slow
 class Exits(Evidence):
     def worker(self, text):
         self.write("worker.sh", text)
@@ -180,6 +185,7 @@ class Exits(Evidence):
             self.assertGreater(self.passes()["nodes"][0]["exits"], 1)
 
 
+@slow
 class Names(Evidence):
     def asking(self, commands, options=""):
         self.write("kv.sh", f"{commands}; exec {SERVER}")
@@ -203,6 +209,7 @@ class Names(Evidence):
         self.assertIn("unresolved updates.example (for kv)", self.text(PASS))
 
 
+@slow
 class LateStart(Evidence):
     def test_a_server_that_had_not_started_makes_a_run_with_faults_inconclusive(self):
         self.write("kv.sh", f"sleep 3.5; exec {SERVER}")
@@ -257,16 +264,14 @@ class Tables:
         self.assertEqual(self.passes()["empty_tables"], ["charges", "errors"])
 
 
+@full
 @unittest.skipUnless(shutil.which("initdb") or glob.glob("/usr/lib/postgresql/*/bin/initdb"),
                      "needs the package postgresql-15")
 class Postgres(Tables, Evidence):
     DATABASE = "postgres"
 
 
+@full
 @unittest.skipUnless(shutil.which("mariadb-install-db"), "needs the package mariadb-server")
 class MariaDB(Tables, Evidence):
     DATABASE = "mariadb"
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -4,10 +4,9 @@ import json
 import pathlib
 import shutil
 import subprocess
-import unittest
 
 from gaps_test import JUDGE, Case
-from harness import FOUND, INCOMPLETE, PASS, PYTHON, REFUSED, require
+from harness import FOUND, INCOMPLETE, PASS, PYTHON, REFUSED, full, quick, require, slow
 
 NODES = pathlib.Path(__file__).resolve().parents[3] / "nodes"
 FEW = ("--workers=1", "--twice=0")
@@ -36,6 +35,7 @@ class Idle(Case):
             self.assertIn(word, result["missing"][0])
 
 
+@slow
 class Doses(Idle):
     def test_each_obstacle_is_one_gap_that_is_printed_before_the_first_run(self):
         alone = "options { never_logged { pattern: 'x' } check_health: true }"
@@ -104,6 +104,7 @@ class Doses(Idle):
         self.scenario(PAUSE, more=JUDGE + variants)
         self.only_gap("bit_rot")
 
+    @quick
     def test_all_verbs_agree_and_none_advises_more_seeds(self):
         self.scenario("fault: 'bit_rot'")
         self.only_gap("bit_rot", seeds=20)
@@ -126,6 +127,7 @@ class Doses(Idle):
         self.hunt(FOUND, "kv", "faults.dose[bit_rot].slots=1", "disk.lose_unsynced_percent=100")
 
 
+@slow
 class Commands(Idle):
     FAILS = "fault: 'command' command: 'sh absent.sh'"
 
@@ -161,6 +163,7 @@ class Commands(Idle):
         self.hunt(PASS, "s", "expect.gap=no_failover", seeds=1)
 
 
+@slow
 class ComposeFiles(Case):
     SERVICE = "services:\n  app:\n    command: sleep 99\n"
 
@@ -200,6 +203,7 @@ class ComposeFiles(Case):
         self.assertRegex(self.seedbed(INCOMPLETE, *hunt, "--store=none"), r"two\s+sides")
 
 
+@slow
 class Checkers(Idle):
     def check(self, code, **fields):
         self.write("report.json", json.dumps({"findings": [], "checked": {"a": 1}, **fields}))
@@ -228,6 +232,7 @@ class Clients(Case):
         return self.run_once("s", code=code).get("reason")
 
 
+@slow
 class PythonClients(Clients):
     def turn(self, code, statement, modules="sys", options=""):
         self.write("c.py", f"""
@@ -273,6 +278,7 @@ class PythonClients(Clients):
         self.assertIn("removes the `assert` statements", self.turn(FOUND, "fail()", options="-O"))
 
 
+@full
 class JavaScriptClients(Clients):
     def turn(self, code, statement):
         require("node")
@@ -292,6 +298,7 @@ class JavaScriptClients(Clients):
         self.turn(PASS, "n.always('ab'.match(/b/), 'holds'); console.assert(true)")
 
 
+@full
 class JavaClients(Clients):
     def test_a_failed_assertion_in_a_thread_ends_the_client(self):
         require("javac")
@@ -311,7 +318,3 @@ class JavaClients(Clients):
         subprocess.run([*javac, NODES / "java/Node.java", "Main.java"], cwd=self.folder, check=True)
         java = "java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData -cp . Main"
         self.assertIn("an expectation", self.run_client(FOUND, java))
-
-
-if __name__ == "__main__":
-    unittest.main()

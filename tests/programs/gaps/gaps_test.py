@@ -7,9 +7,19 @@ import json
 import pathlib
 import shutil
 import textwrap
-import unittest
 
-from harness import FOUND, INCOMPLETE, INCONCLUSIVE, PASS, PYTHON, REFUSED, SeedbedTest
+from harness import (
+    FOUND,
+    INCOMPLETE,
+    INCONCLUSIVE,
+    PASS,
+    PYTHON,
+    REFUSED,
+    SeedbedTest,
+    full,
+    quick,
+    slow,
+)
 
 HERE = pathlib.Path(__file__).parent
 EXPLORERS = ("uniform", "dense", "pct", "pos", "branch", "crash-points", "mutate", "auto")
@@ -64,6 +74,7 @@ class Case(SeedbedTest):
         return self.run_once("s")
 
 
+@full
 class Work(Case):
     def test_an_operation_that_never_succeeds_is_a_gap_with_its_error(self):
         for mistake, kind, error in (
@@ -93,6 +104,7 @@ class Work(Case):
                               sets=[client("writes_refused")])
         self.assertIn("no `write`", points["missing"][0])
 
+    @quick
     def test_transactions_that_only_read_do_not_vouch_for_those_that_write(self):
         self.write(
             "client.py",
@@ -143,6 +155,7 @@ class Work(Case):
                 self.assertIn("nothing judged this run", json.dumps(found))
 
 
+@slow
 class Faults(Case):
     def test_a_set_up_that_swallows_the_faults_is_named(self):
         sentence = self.gap("slow_setup")
@@ -165,6 +178,7 @@ class Faults(Case):
         self.hunt(PASS, "kv", "faults.dose[crash].slots=0", seeds=1)
 
 
+@slow
 class OutsideData(Case):
     def test_a_file_in_the_working_directory_is_named(self):
         sentence = self.gap("outside_data")
@@ -212,6 +226,7 @@ class OutsideData(Case):
         self.assertEqual(self.run_server("cat f; echo 1 >>f; sleep 99", "kill")["warnings"], [])
 
 
+@slow
 class DataPaths(Case):
     def seen(self, script, path, fault="crash"):
         """What the script prints with the prefix "sees", at each of its starts."""
@@ -262,6 +277,7 @@ class DataPaths(Case):
         self.assertIn("a data_path names a folder", result["reason"])
 
 
+@slow
 class AfterSetup(Case):
     AFTER = ("faults.after_setup=true", "workload.operations=60")
 
@@ -272,6 +288,7 @@ class AfterSetup(Case):
         self.assertGreater(result["operations"]["ok"], 30)
         self.assertEqual(result["warnings"], [])
 
+    @full
     def test_every_explorer_finds_the_missing_sync_behind_a_long_set_up(self):
         for explorer in EXPLORERS:
             with self.subTest(explorer):
@@ -292,6 +309,7 @@ class AfterSetup(Case):
         self.assertIn("limits.setup_ms = 3000", json.dumps(result))
 
 
+@slow
 class Roles(Case):
     NODE = """
         import os
@@ -372,7 +390,3 @@ class Roles(Case):
         (warning,) = self.run_once("s", "options.supervision.level=SUPERVISED")["warnings"]
         self.assertIn("wrote the file state outside", warning)
         self.assertIn("the service `disk`", warning)
-
-
-if __name__ == "__main__":
-    unittest.main()

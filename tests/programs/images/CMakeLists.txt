@@ -1,3 +1,3 @@
 # Container images through the command line. A suite exits with 77 if it can run none of its tests.
-seedbed_python_suites(Images images_test.py QUICK Runs Layers Refusals SLOW Compose)
-seedbed_python_suites(Images cache_test.py QUICK Choice SLOW Cache)
+seedbed_python_suites(Images images_test.py)
+seedbed_python_suites(Images cache_test.py)

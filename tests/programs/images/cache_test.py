@@ -3,10 +3,9 @@
 import hashlib
 import os
 import shutil
-import unittest
 
 from builder import digest, entry, tar
-from harness import FOUND, PASS, REFUSED
+from harness import FOUND, PASS, REFUSED, slow
 from images_test import Case, base
 
 NO_FAULTS = "x-seedbed: {faults: {end_ms: 500, dose: []}}\n"
@@ -60,6 +59,7 @@ class Choice(WithEngine):
         self.assertNotIn("x-seedbed", errors)
 
 
+@slow
 class Cache(WithEngine):
     def size(self):
         return sum(file.stat().st_size for file in self.cache.glob("*/*"))
@@ -133,7 +133,3 @@ class Cache(WithEngine):
         self.tag("one", layer, script="cat /many/0 /many/4999")
         self.assertEqual(self.printed("compose.yaml"), ["xx"])
         self.assertEqual(list(self.cache.glob("unfinished-*")), [])
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -28,7 +28,7 @@ from builder import (
     symlink,
     tar,
 )
-from harness import FOUND, PASS, REFUSED, SEEDBED, SeedbedTest
+from harness import FOUND, PASS, REFUSED, SEEDBED, SeedbedTest, slow
 
 NOBODY = 65534
 AS_USER = {"user": NOBODY, "group": NOBODY, "extra_groups": []} if os.getuid() == 0 else {}
@@ -366,6 +366,7 @@ class Refusals(Case):
             self.assertIn(ran.returncode, (FOUND, REFUSED), ran.stdout + ran.stderr)
 
 
+@slow
 class Compose(Case):
     NO_FAULTS = "x-seedbed: {faults: {end_ms: 600, dose: []}}\n"
 
@@ -514,7 +515,3 @@ class Compose(Case):
     def test_a_name_cannot_be_an_option_of_the_tool(self):
         self.write("compose.yaml", "services: {app: {image: '--all x'}}")
         self.assert_refused("no name of an image", "compose.yaml")
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -11,7 +11,7 @@ import sys
 import unittest
 
 from compose_harness import ComposeTest
-from harness import FOUND, INCONCLUSIVE, PASS, REFUSED, ROOT
+from harness import FOUND, INCONCLUSIVE, PASS, REFUSED, ROOT, full, quick, slow
 
 sys.path.insert(0, str(ROOT / "nodes/python"))
 
@@ -56,6 +56,7 @@ class Logs(Project):
             self.assertIn("compose.yaml:5", self.log)
 
 
+@slow
 class TestCommands(Project):
     def setUp(self):
         super().setUp()
@@ -74,6 +75,7 @@ class TestCommands(Project):
                      "faults: {begin_ms: 1500, end_ms: 5000, "
                      "dose: {fault: kill, odds_percent: 100, duration_ms: 2000}}")
 
+    @quick
     def test_a_failure_during_faults_is_no_finding(self):
         self.restarting("good", "good")
         self.run_project(PASS)
@@ -158,6 +160,7 @@ class Database:
         self.assertIn("absent", checks["wrong"]["message"])
 
 
+@full
 @unittest.skipUnless(HAS_POSTGRES, "needs the package postgresql-15")
 class Postgres(Database, Project):
     SERVICE = ("image: postgres, healthcheck: {test: pg_isready -U ann}, "
@@ -166,6 +169,7 @@ class Postgres(Database, Project):
     CLIENT = "psql postgresql://ann:x@db/shop -c"
 
 
+@full
 @unittest.skipUnless(shutil.which("mariadb-install-db"), "needs the package mariadb-server")
 class MariaDB(Database, Project):
     SERVICE = ("image: mariadb, healthcheck: {test: healthcheck.sh --connect}, environment: "
@@ -231,6 +235,7 @@ def in_turn(*operations):
             for i, (f, key, value, outcome, result) in enumerate(operations)]
 
 
+@slow
 class Models(Project):
     def built_in_verdict(self, history):
         lines = {}
@@ -256,6 +261,7 @@ class Models(Project):
             self.assertEqual(verdicts[-1], self.built_in_verdict(history), seed)
         self.assertGreater(min(verdicts.count(FOUND), verdicts.count(PASS)), 25)
 
+    @quick
     def test_a_finding_cites_the_operations_of_its_key(self):
         run = judged(in_turn(("write", "x", 1, "ok", 1), ("write", "y", 2, "ok", 2),
                              ("read", "x", None, "ok", 2)))
@@ -296,6 +302,7 @@ class Models(Project):
             judged([], type("Queue", (), {"items": []}))
 
 
+@slow
 class Template(Project):
     GUIDE = ROOT / "docs/guide/long_runs.md"
     HUNT = ("hunt", ".", "--workers", "1", "--twice", "0", "--store", "none", "--fail-fast")
@@ -326,6 +333,7 @@ class Template(Project):
         block = re.search(r"(?s)```yaml\n(.*?)```", self.GUIDE.read_text())[1]
         self.replace("compose.yaml", "  requests: requests.http\n", block)
 
+    @full
     def test_the_hunt_finds_the_bug_and_the_fix_of_the_readme_passes(self):
         self.create_wallet()
         report = self.seedbed(FOUND, *self.HUNT)
@@ -337,6 +345,7 @@ class Template(Project):
         self.apply_the_fix_of_the_readme()
         self.seedbed(PASS, *self.HUNT)
 
+    @full
     def test_the_hunt_finds_with_declared_operations_that_a_repetition_is_booked(self):
         self.create_wallet()
         self.declare_the_operations_of_the_guide()
@@ -348,6 +357,7 @@ class Template(Project):
                          r"but the writes add up to .* The difference equals .* sent .* "
                          r"Should be: \d+.* Also failed: booked once: .* the same request again")
 
+    @full
     def test_the_hunt_finds_the_lost_deposit_of_the_guide_to_long_runs(self):
         self.create_wallet()
         self.apply_the_fix_of_the_readme()
@@ -358,7 +368,3 @@ class Template(Project):
         self.assertRegex(" ".join(report.split()), r"but the writes add up to .* too low")
         subprocess.run(restore, shell=True, cwd=self.folder, check=True)
         self.seedbed(PASS, "run", "compose.yaml", "--seed", "1")
-
-
-if __name__ == "__main__":
-    unittest.main()

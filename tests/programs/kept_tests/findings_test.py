@@ -3,9 +3,8 @@
 import json
 import re
 import sqlite3
-import unittest
 
-from harness import FOUND, INCOMPLETE, PASS, REFUSED, ROOT, SeedbedTest
+from harness import FOUND, INCOMPLETE, PASS, REFUSED, ROOT, SeedbedTest, full, slow
 
 # The code that words how a run of programs has ended.
 WORDING = (
@@ -142,6 +141,7 @@ class Fields(Case):
         self.assertEqual(len(result["gap_details"]), len(result["gaps"]))
 
 
+@slow
 class Spellings(Case):
     def test_each_verb_accepts_the_spellings_of_the_others(self):
         limits = ("--run-memory", "1g"), ("--memory-limit", "1g")
@@ -162,6 +162,7 @@ class Spellings(Case):
         self.seedbed(REFUSED, "hunt", "s.textproto", "--fail-fast", "--keep-going")
 
 
+@full
 class Phrases(Case):
     def outcome_with(self, output):
         """All that `test` says and keeps, with an x for each letter of the report."""
@@ -185,7 +186,3 @@ class Phrases(Case):
             with self.subTest(output):
                 neutral = self.outcome_with(without_words(output))
                 self.assertEqual(self.outcome_with(output), neutral)
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -2,9 +2,8 @@
 
 import shutil
 import subprocess
-import unittest
 
-from harness import PYTHON, ROOT
+from harness import PYTHON, ROOT, full, quick, slow
 from project import HUNT, ProjectTest
 
 # By language: the file, its text, the commands that build and run it, and its identity.
@@ -52,6 +51,7 @@ class Case(ProjectTest):
         self.assertIn(words, found["explanation"])
 
 
+@full
 class Replays(Case):
     def test_only_the_recorded_failure_is_back(self):
         self.find_race()
@@ -84,6 +84,7 @@ class Replays(Case):
         self.assertEqual(len({row["site"] for row in kept}), 2)
 
 
+@full
 class Runtimes(Case):
     def expect_identities(self, *languages):
         for language in languages:
@@ -98,6 +99,7 @@ class Runtimes(Case):
                 found = [run[field] for field in ("process_end", "test", "exception", "site")]
                 self.assertEqual(found, identity, run["stdout"] + run["stderr"])
 
+    @quick
     def test_python_and_c(self):
         self.expect_identities("python", "unittest", "c")
 
@@ -105,6 +107,7 @@ class Runtimes(Case):
         self.expect_identities("go", "rust", "java", "node")
 
 
+@slow
 class Bundles(Case):
     def test_what_a_bundle_lacks_is_not_its_failure(self):
         cache = self.place / "cache"
@@ -123,7 +126,3 @@ class Bundles(Case):
             largest.chmod(0o700)
             largest.write_bytes(b"")
             self.assertIn("the same run", replay(1))
-
-
-if __name__ == "__main__":
-    unittest.main()

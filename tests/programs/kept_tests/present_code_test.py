@@ -4,7 +4,7 @@ import re
 import shutil
 import unittest
 
-from harness import ROOT
+from harness import ROOT, full, slow
 from project import HERE, HUNT, ProjectTest
 
 KEPT = "seedbed_reproducers/kv"
@@ -56,6 +56,7 @@ class Case(ProjectTest):
         self.folder = shutil.copytree(self.folder, self.place / "clones/another")
 
 
+@full
 class Kinds(Case):
     def expect_bug(self, file, scenario="kv.textproto"):
         self.assertIn("VIOLATION", self.seedbed(1, "replay", file, "--trace", "a.trace"))
@@ -116,6 +117,7 @@ class Kinds(Case):
         self.expect_fix("compose.yaml")
 
 
+@slow
 class Inputs(Case):
     def test_a_pass_without_an_edit_claims_no_fix(self):
         self.edit("server.py", '"--sync" in sys.argv', 'not os.path.exists("../hurry")')
@@ -165,6 +167,7 @@ x-seedbed:
         self.assertIn("COLOUR", self.lose_env_file("env_file: .env")["remark"])
 
 
+@full
 class Searches(Case):
     def test_no_search_passes_a_test_that_cannot_fail(self):
         self.edit("kv.textproto", "client.py", "client.py --blind")
@@ -185,6 +188,7 @@ class Searches(Case):
         self.assertEqual((self.folder / "runs").read_text(), "\n" * 3)
 
 
+@slow
 @unittest.skipUnless(shutil.which("go"), "Go is not installed")
 class Suites(Case):
     def test_a_go_test_is_built_again(self):
@@ -206,7 +210,3 @@ class Suites(Case):
         self.assertEqual(self.judged(0)["what"], "stays fixed")
         self.edit("coin/coin_test.go", "TestCoin", "TestDie")
         self.assertIn("no longer has the test TestCoin", self.judged(4)["what"])
-
-
-if __name__ == "__main__":
-    unittest.main()

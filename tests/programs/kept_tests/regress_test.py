@@ -1,15 +1,15 @@
 """`regress` and reproducers of users' programs."""
 
 import shutil
-import unittest
 
-from harness import PYTHON
+from harness import PYTHON, full, quick, slow
 from project import BANK, HUNT, RELEASED, ProjectTest
 
 # A report in text would first shrink the run.
 RECORD = ["run", "kv.textproto", "--seed", "1", "--json", "--record", "regs/a.repro"]
 
 
+@slow
 class Workflow(ProjectTest):
     def test_a_found_bug_is_kept_fixed_and_noticed_again_from_another_folder(self):
         self.keep("kv.textproto")
@@ -36,6 +36,7 @@ class Workflow(ProjectTest):
         self.assertTrue(self.regress(0)["scenario_changed"])
         self.assertIn("kv.textproto has changed", self.seedbed(1, "replay", "regs/a.repro"))
 
+    @quick
     def test_paths_are_relative_to_the_reproducer(self):
         self.seedbed(1, *RECORD)
         row = self.regress(1, cwd=self.place)
@@ -47,6 +48,7 @@ class Workflow(ProjectTest):
         self.assertEqual(self.regress(0, SYNC="1")["nearby_runs"], 2)
 
 
+@full
 class Scenarios(ProjectTest):
     def test_the_changes_of_the_shrinker_and_the_explorer_are_not_the_users(self):
         for options in (["--shrink"], ["--explorer=dense"], ["--explorer=branch", "--shrink"]):
@@ -99,6 +101,7 @@ class Scenarios(ProjectTest):
         self.regress(0)
 
 
+@slow
 class Places(ProjectTest):
     def move_project(self):
         """Returns the earlier place, which then has a copy without the bug."""
@@ -162,6 +165,7 @@ class Places(ProjectTest):
         self.regress(0, cwd="/")
 
 
+@full
 class NoPass(ProjectTest):
     def setUp(self):
         super().setUp()
@@ -215,6 +219,7 @@ def node_scenario(program, servers, fault, judge):
                                   duration_ms {{ min: 300 max: 600 }} }} }}"""
 
 
+@full
 class Bugs(ProjectTest):
     """Each kept test is shrunk, so that it has no fault or operation to spare."""
 
@@ -239,6 +244,7 @@ class Bugs(ProjectTest):
         dose = "at_disk_operation_percent: 100 max_disk_operation: 25"
         self.survives_fix_and_notices_return(kv_scenario("in_place", dose), "ProgramRuns")
 
+    @slow
     def test_a_retry_that_counts_twice(self):
         row = self.survives_fix_and_notices_return(BANK, "each deposit counts once")
         self.assertGreater(row["nearby_runs"], 0, "the recorded schedule alone misses it")
@@ -249,10 +255,7 @@ class Bugs(ProjectTest):
         scenario = node_scenario("ids.py", 1, "crash", checker)
         self.survives_fix_and_notices_return(scenario, "ids differ")
 
+    @slow
     def test_a_write_that_is_acknowledged_in_a_partition(self):
         scenario = node_scenario("replicas.py", 2, "partition", 'history { model: "register" }')
         self.survives_fix_and_notices_return(scenario, "Linearizable")
-
-
-if __name__ == "__main__":
-    unittest.main()

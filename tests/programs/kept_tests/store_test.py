@@ -2,9 +2,8 @@
 
 import os
 import shutil
-import unittest
 
-from harness import ROOT, SEEDBED
+from harness import ROOT, SEEDBED, full
 from project import HUNT, ProjectTest
 
 # The bank has its bug unless the variable FIXED is set.
@@ -12,6 +11,7 @@ SWITCHES = "import os\nHAS_BUG = not os.environ.get('FIXED')\nIS_EDITED = False\
 BANK = [*HUNT, "bank.textproto", "--seeds", "4"]
 
 
+@full
 class Store(ProjectTest):
     def hunt(self, code, *arguments, **variables):
         """True if the store has answered."""
@@ -86,7 +86,3 @@ class Store(ProjectTest):
             self.assertTrue(store.is_file())
             listed = self.start("list findings --json", code=0, **options)
             self.assertIn("counts once", listed.stdout)
-
-
-if __name__ == "__main__":
-    unittest.main()

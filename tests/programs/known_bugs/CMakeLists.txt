@@ -1,2 +1,2 @@
 # The benchmark's verdicts, on a toy package. It exits with 77 without the supervisor or pip.
-seedbed_python_suites(KnownBugs benchmark_test.py FULL Benchmark)
+seedbed_python_suites(KnownBugs benchmark_test.py)

@@ -7,7 +7,7 @@ import tempfile
 import unittest
 import zipfile
 
-from harness import require_supervisor, run
+from harness import full, require_supervisor, run
 
 TOOL = pathlib.Path(__file__).resolve().parents[3] / "tools/dev/known_bugs"
 SCENARIO = """protocol: "servers"
@@ -28,6 +28,7 @@ VERSIONS = {
 }
 
 
+@full
 @unittest.skipUnless(importlib.util.find_spec("ensurepip"), "package python3-venv is not installed")
 class Benchmark(unittest.TestCase):
     @classmethod
@@ -119,7 +120,3 @@ class Benchmark(unittest.TestCase):
 
     def test_the_projects_of_the_repository_can_be_read(self):
         self.expect(0, "| etcd |", "--list")
-
-
-if __name__ == "__main__":
-    unittest.main()

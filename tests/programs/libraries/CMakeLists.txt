@@ -7,7 +7,4 @@ seedbed_test(libraries DEPENDS test_shell RUNS seedbed LABELS slow
 
 # All six libraries with real servers. A suite whose language is not installed exits with 77.
 seedbed_python_suites(LibrariesWithServers servers_test.py
-  QUICK Python.test_a_server_records
-  SLOW PythonStyles
-  FULL Go JavaScript Java Rust Cpp Python
   ENVIRONMENT CARGO_TARGET_DIR=${PROJECT_BINARY_DIR}/cargo)

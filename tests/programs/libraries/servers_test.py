@@ -10,7 +10,7 @@ import unittest
 import zlib
 
 import clients
-from harness import ROOT, SEEDBED, Folder, require_supervisor, run
+from harness import ROOT, SEEDBED, Folder, full, quick, require_supervisor, run, slow
 
 SERVERS = 'protocol: "servers"\n'
 MAELSTROM = 'protocol: "maelstrom"\n'
@@ -182,16 +182,23 @@ class Language:
                 self.verdict(self.alone(mode), "violation", "seedbed: ", message)
 
 
+@full
 class Python(Language, Project):
     library, file, source = ["python/seedbed.py"], "src/client.py", clients.PYTHON
     command = "env PYTHONPATH=. /usr/bin/python3 -B -S src/client.py"
 
+    @quick
+    def test_a_server_records_without_run_and_a_finding_has_its_place(self):
+        super().test_a_server_records_without_run_and_a_finding_has_its_place()
 
+
+@full
 class Go(Language, Project):
     probe, library, file, source = "go version", ["go/seedbed.go"], "src/client.go", clients.GO
     build, command = "mv seedbed.go src && go build -o client src/*.go", "./client"
 
 
+@full
 class JavaScript(Language, Project):
     probe, library = "node --version", ["javascript/seedbed.js"]
     file, source, command = "src/client.js", clients.JAVASCRIPT, "node src/client.js"
@@ -216,12 +223,14 @@ class JavaScript(Language, Project):
                 self.verdict(scenario, "violation", "seedbed: a b/node.js:2: ", message)
 
 
+@full
 class Java(Language, Project):
     probe, library = "javac --version", ["java/Node.java"]
     file, source, build = "src/Main.java", clients.JAVA, "javac -d . Node.java src/Main.java"
     command = "java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData -cp . Main"
 
 
+@full
 class Rust(Language, Project):
     probe, library = "touch node.rs && cargo fetch", ["rust/seedbed.rs", "rust/Cargo.toml"]
     file, source, command = "src/client.rs", clients.RUST, "./client"
@@ -230,12 +239,14 @@ class Rust(Language, Project):
     mistakes = {"rpc": "no messages between nodes", "on": "no messages"}  # a kind has its own type
 
 
+@full
 class Cpp(Language, Project):
     probe, library, file, source = "c++ --version", ["cpp/seedbed.h"], "src/client.cc", clients.CPP
     build = 'c++ -std=c++20 -Wall -Wextra -Werror -o client "$PWD/src/client.cc"'
     command = "./client"
 
 
+@slow
 class PythonStyles(Project):
     """What only the Python library has: checkers, asyncio, `with`, and seedbed_client."""
 
@@ -371,7 +382,3 @@ class PythonStyles(Project):
         shutil.copy(ROOT / "tests/released/files-3b3874d2/seedbed.py", self.folder / "old")
         for folder in ("new", "old"):
             self.verdict(self.CLIENT.replace("main.py", f"{folder}/main.py"), "pass")
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -2,13 +2,13 @@
 
 import json
 import subprocess
-import unittest
 
-from harness import FOUND, SeedbedTest
+from harness import FOUND, SeedbedTest, full
 
 STOPPED = 124
 
 
+@full
 class EndlessOutput(SeedbedTest):
     def setUp(self):
         super().setUp()
@@ -41,7 +41,3 @@ class EndlessOutput(SeedbedTest):
                             "printf '%s\\n' $(seq 9000); printf ' \\n\\nthe end\\n\\n'; exit 3")
         self.assertNotEqual(result["cause"], "flood")
         self.assertRegex(json.dumps(result), r"8999\W+n?9000\W+n?the end")
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -9,9 +9,8 @@ import shutil
 import subprocess
 import sys
 import tarfile
-import unittest
 
-from harness import FOUND, INCONCLUSIVE, PASS, PYTHON, SEEDBED, SeedbedTest
+from harness import FOUND, INCONCLUSIVE, PASS, PYTHON, SEEDBED, SeedbedTest, slow
 
 sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1] / "images"))
 
@@ -107,6 +106,7 @@ class Case(SeedbedTest):
         return ["unshare", "-rm", "sh", "-c", f'{script} && exec "$@"', "sh"]
 
 
+@slow
 class Limits(Case):
     SMALL_FILES = ("prlimit", "--fsize=1000000")
     LITTLE_MEMORY = ("prlimit", f"--as={2 * GIB}")
@@ -198,6 +198,7 @@ class Limits(Case):
         self.assertEqual(os.listdir(self.folder / "cache/seedbed/images"), [])
 
 
+@slow
 class FullFolder(Case):
     def setUp(self):
         super().setUp()
@@ -230,6 +231,7 @@ class FullFolder(Case):
         self.expect_shortage(self.run_seed(self.full, "echo", "--level", "unmodified"), "TMPDIR")
 
 
+@slow
 class NoExecution(Case):
     def test_a_cache_with_noexec_is_named_and_no_verdict(self):
         (self.folder / "cache").mkdir()
@@ -249,6 +251,7 @@ class NoExecution(Case):
             self.assertEqual(self.code, PASS)
 
 
+@slow
 class Kills(Case):
     """A mock file replaces the kernel's counter of out-of-memory kills."""
 
@@ -277,7 +280,3 @@ class Kills(Case):
         # The kernel sends SIGKILL at the hard limit of processor time.
         run = self.python(["prlimit", "--cpu=1"], "while True: pass")
         self.expect_shortage(run, "killed from outside")
-
-
-if __name__ == "__main__":
-    unittest.main()

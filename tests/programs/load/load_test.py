@@ -9,9 +9,8 @@ import signal
 import subprocess
 import textwrap
 import time
-import unittest
 
-from harness import INCONCLUSIVE, SeedbedTest, require_supervisor
+from harness import INCONCLUSIVE, SeedbedTest, full, require_supervisor, slow
 
 # An echo node, which calls first() when its first request comes. It cooperates if told to.
 NODE = """
@@ -88,6 +87,7 @@ class Case(SeedbedTest):
             self.assertIn(part, result["reason"])
 
 
+@full
 class Starved(Case):
     def setUp(self):
         super().setUp()
@@ -151,6 +151,7 @@ class Starved(Case):
         self.assertEqual((self.code, starved["trace_hash"]), (0, idle["trace_hash"]))
 
 
+@slow
 class Backstop(Case):
     STOP = "os.kill(os.getpid(), signal.SIGSTOP)"
     LIMITS = "options { step_limit_ms: 1000000 } limits { real_step_ms: 200 }"
@@ -184,6 +185,7 @@ class Backstop(Case):
         self.assertIn("raise --run-timeout", hunt["failures"][0]["message"])
 
 
+@slow
 class Hangs(Case):
     LIMIT = "options { step_limit_ms: 200 }"
     BUSY, WAITS = "it is busy", "it waits for something"
@@ -262,6 +264,7 @@ class Memory(Case):
         self.expect(self.run_it(), "violation", "took more than 90 MiB")
 
 
+@slow
 class Costs(Case):
     """Each test compares two accounts of the same work. The work is a fixed number of additions, so
     its share of the whole is the same on a slow machine."""
@@ -312,7 +315,3 @@ class Costs(Case):
                     "--command", f"sh -c '/usr/bin/python3 -S s.py cooperative {kept}; exit'")
                 noted = sum(map(float, (self.folder / "times").read_text().split()))
                 self.assertGreater(reported / noted, 1)
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -2,4 +2,4 @@ seedbed_test(loader DEPENDS seedbed::driver seedbed::servers seedbed::maelstrom 
   LABELS slow)
 
 # A suite exits with 77 where the supervisor cannot run.
-seedbed_python_suites(Loader loader_test.py QUICK Settings SLOW Disks)
+seedbed_python_suites(Loader loader_test.py)

@@ -1,9 +1,8 @@
 """The loader's defaults through the command line."""
 
-import unittest
 
 from compose_harness import ComposeTest
-from harness import FOUND, PASS
+from harness import FOUND, PASS, slow
 
 SLEEPERS = """
     services:
@@ -74,6 +73,7 @@ class Settings(ComposeTest):
                      "--sweep=options.kit.workload=set,queue")
 
 
+@slow
 class Disks(ComposeTest):
     def test_a_compose_file_without_http_gets_ext4(self):
         self.write("compose.yaml", UNSYNCED_FOLDER)
@@ -83,7 +83,3 @@ class Disks(ComposeTest):
         self.write("compose.yaml", UNSYNCED_FIRST_START)
         self.run_project(PASS)
         self.run_project(FOUND, "--set=options.data.durable_first_start=false")
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -12,7 +12,7 @@ import types
 import unittest
 
 from compose_harness import ComposeTest
-from harness import FOUND, INCONCLUSIVE, PASS, PYTHON, REFUSED, ROOT
+from harness import FOUND, INCONCLUSIVE, PASS, PYTHON, REFUSED, ROOT, full, slow
 
 sys.path.insert(1, str(ROOT / "nodes/python/http_kit"))
 
@@ -51,6 +51,7 @@ class Links(unittest.TestCase):
             self.assertEqual(Reply("GET /", response).link("next"), target, header)
 
 
+@full
 class Dialects(Declared):
     def test_each_is_understood(self):
         login = {"login": "POST /login"}
@@ -93,6 +94,7 @@ class Dialects(Declared):
                 self.assertRegex(self.run_project(INCONCLUSIVE), "mistake of the test.*" + shown)
 
 
+@slow
 class Counts(Declared):
     def test_the_trial_learns_the_direction_and_the_unit(self):
         for member in "left", "euros":
@@ -127,7 +129,3 @@ class Counts(Declared):
         self.assert_passes()
         self.declare("stock.py", "refused", STOCK | {"unknown_status": 500})
         self.run_project(REFUSED)
-
-
-if __name__ == "__main__":
-    unittest.main()

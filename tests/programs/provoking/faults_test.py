@@ -1,9 +1,8 @@
 """The default faults, aimed power cuts, and what a pass says about the bugs that had no chance."""
 
 import json
-import unittest
 
-from harness import FOUND, INCOMPLETE, PASS, PYTHON
+from harness import FOUND, INCOMPLETE, PASS, PYTHON, full, slow
 from http_test import ONE_CRASH, Service
 
 # Each client asks a random server, and each server greets the other.
@@ -51,6 +50,7 @@ class Echoes(Service):
                             "0", "--fail-fast", "--json", *words)
 
 
+@slow
 class DefaultFaults(Echoes):
     def test_three_seeds_have_a_power_cut_lost_replies_and_a_partition(self):
         for fields in {"defaults": "faults"}, {"faults": {"defaults": True}}:
@@ -66,6 +66,7 @@ class DefaultFaults(Echoes):
                                   "dose": [{"fault": "power_loss", "odds_percent": 100}]})
             self.assertEqual(self.hunt(PASS, "--seeds", "2")["faults"]["power_loss"], 2)
 
+    @full
     def test_some_partitions_last_minutes_while_both_sides_are_asked(self):
         self.describe(nodes=2, faults={"defaults": True})
         [evidence] = self.hunt(PASS, "--seeds", "20")["evidence"]
@@ -76,6 +77,7 @@ class DefaultFaults(Echoes):
         self.assertRegex(self.hunt(FOUND, "--seeds", "5")["failures"][0]["message"], "1448|2896")
 
 
+@slow
 class Situations(Echoes):
     def test_a_pass_names_the_bugs_that_had_no_chance(self):
         self.describe()
@@ -94,6 +96,7 @@ class Situations(Echoes):
                          "unnoticed_rollback")
 
 
+@full
 class AimedCuts(Service):
     def test_the_first_trial_hits_the_only_early_answer(self):
         self.declare("early_answer", idempotent=False, more={"limits": {"look_again_ms": 0}})
@@ -115,6 +118,7 @@ class AimedCuts(Service):
         self.assertGreater(result["faults"]["lost_write"], 3)
 
 
+@slow
 class Traffic(Echoes):
     def test_each_pipelined_request_has_its_own_reply(self):
         self.describe(history={"model": "register"}, workload={"operations": 1})
@@ -140,7 +144,3 @@ class Traffic(Echoes):
         report = self.seedbed(FOUND, "run", "s.json", "--seed", "1", "--details")
         self.assertNotIn("no reply", report)
         self.assertRegex(report.partition("Traffic")[2], r"(?s)GET a.*first.*second", report)
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -10,7 +10,7 @@ import unittest
 from urllib.parse import parse_qsl, unquote
 
 from compose_harness import ComposeTest
-from harness import FOUND, INCONCLUSIVE, PASS, PYTHON, REFUSED
+from harness import FOUND, INCONCLUSIVE, PASS, PYTHON, REFUSED, full, quick, slow
 
 sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[3] / "nodes/python/http_kit"))
 
@@ -79,7 +79,9 @@ class Notation(unittest.TestCase):
         self.assertGreater(paths, 500)
 
 
+@slow
 class Mistakes(Service):
+    @quick
     def test_a_malformed_declaration_is_refused_with_its_line(self):
         for fields, message in (({"idempotent": None}, "say `idempotent: true`"),
                                 ({"service": "Notes"}, "and the port"), ({"model": "bag"}, "bag"),
@@ -105,7 +107,9 @@ class Mistakes(Service):
         self.assertIn("a second session does not see", self.run_project(INCONCLUSIVE))
 
 
+@full
 class Bugs(Service):
+    @quick
     def test_a_repeated_write_counts_twice(self):
         self.declare("no_unique_key")
         self.assertRegex(self.run_project(FOUND), "is there (twice|[0-9] times)")
@@ -129,6 +133,7 @@ class Bugs(Service):
                 self.assertIn("Eventual", self.run_project(FOUND))
 
 
+@full
 class Features(Service):
     def test_a_correct_service_passes_the_default_faults_and_the_controls(self):
         self.declare(model="counter", more={"faults": {}})
@@ -176,7 +181,3 @@ class Features(Service):
         self.assert_passes()
         self.declare("pages")
         self.assertIn("is lost", self.run_project(FOUND, "--set", "limits.look_again_ms=0"))
-
-
-if __name__ == "__main__":
-    unittest.main()

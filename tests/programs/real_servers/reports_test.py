@@ -4,6 +4,7 @@ import json
 import shutil
 import unittest
 
+from harness import slow
 from servers_test import IDLE, JUDGE, SHORT, Case, one_fault
 
 PYTHON = "/usr/bin/python3 -S s.py"
@@ -30,6 +31,7 @@ class Programs(Case):
         self.assertIn(reason, self.result["reason"])
 
 
+@slow
 class RefusedCalls(Programs):
     def test_a_failure_after_a_refusal_is_inconclusive_also_in_its_trace(self):
         self.write("s.py", HEAD + REFUSED + "os._exit(1)")
@@ -68,6 +70,7 @@ class RefusedCalls(Programs):
         self.on_stdin("sleep 1000", "violation", "never answered init")
 
 
+@slow
 class Crashes(Programs):
     def test_the_error_is_found_between_the_log_and_the_frames(self):
         frames = "\tat frame\n" * 20
@@ -148,6 +151,7 @@ time.sleep(2)""")
         self.assertIn("syscalls", self.start("completion", "--words", "list", "").stdout)
 
 
+@slow
 class Machines(Case):
     def test_a_new_file_belongs_to_the_user_of_the_role(self):
         self.write("s.sh", "touch /data/f /tmp/owned; echo $(stat -c %u:%g /data/f /tmp/owned)")
@@ -177,7 +181,3 @@ time.sleep(1000)""")
             self.assertEqual(second[-1], str(fault == "kill"))
             uptime = float(first[-2]) + float(second[0]) if fault == "kill" else 20
             self.assertAlmostEqual(float(second[-2]), uptime, delta=1)
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -5,9 +5,8 @@ import pathlib
 import re
 import shutil
 import subprocess
-import unittest
 
-from harness import SeedbedTest
+from harness import SeedbedTest, full, slow
 
 IDLE = 'role { name: "s" command: "sleep 1000" }\n'
 SHORT = "limits { progress_ms: 2000 settle_ms: 0 }\n"
@@ -56,6 +55,7 @@ class Case(SeedbedTest):
         return [float(line.split()[0]) for line in self.log.splitlines() if text in line]
 
 
+@slow
 class Nodes(Case):
     def test_placeholders_are_filled_in_commands_variables_and_files(self):
         (self.folder / "conf.in").write_bytes("{{{role}}}\r\n{number}\r\n".encode("utf-16"))
@@ -175,6 +175,7 @@ class Clients(Case):
         self.verdict(IDLE + JUDGE, "violation", "which is no JSON object")
 
 
+@slow
 class Refusals(Case):
     def test_mistakes_are_named_before_any_run(self):
         def role(fields):
@@ -203,6 +204,7 @@ class Refusals(Case):
                 self.assertIn(message, ran.stderr)
 
 
+@slow
 class Losses(Case):
     """A client makes up a history around a crash, which begins between 3 s and 4 s."""
 
@@ -251,6 +253,7 @@ class Losses(Case):
                      "violation", "saw a value that no client had written")
 
 
+@slow
 class Records(Case):
     """The server breaks an assertion when it starts for the second time."""
 
@@ -296,6 +299,7 @@ class Records(Case):
         self.assertNotIn("earlier hunts have run", hunt("--store", "hunts.db"))
         self.assertIn("has met at most", hunt("--extremes").lower())
 
+    @full
     def test_the_guide_to_outside_services_finds_and_fixes_a_double_charge(self):
         shop, buyer, compose, _, payments, hosts, fix, *_ = listings("guide/outside_services.md")
         self.write("shop.py", shop)
@@ -311,6 +315,7 @@ class Records(Case):
         self.assertEqual(ran.returncode, 0, ran.stdout + ran.stderr)
 
 
+@full
 class Etcd(Case):
     def setUp(self):
         super().setUp()
@@ -344,7 +349,3 @@ class Etcd(Case):
             self.write("etcd.textproto", scenario)
             ran = self.start("run", "etcd.textproto", "--seed", "1")
             self.assertEqual(ran.returncode, 0, ran.stdout + ran.stderr)
-
-
-if __name__ == "__main__":
-    unittest.main()

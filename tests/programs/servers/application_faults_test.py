@@ -4,9 +4,8 @@ import json
 import pathlib
 import re
 import textwrap
-import unittest
 
-from harness import FOUND, INCONCLUSIVE, PASS, REFUSED, SeedbedTest
+from harness import FOUND, INCONCLUSIVE, PASS, REFUSED, SeedbedTest, full, quick, slow
 
 SCENARIOS = pathlib.Path(__file__).resolve().parents[3] / "scenarios"
 IDLE = """
@@ -58,9 +57,11 @@ class Case(SeedbedTest):
         super().assert_in_order(*texts, within=re.sub(" +", " ", within or self.log))
 
 
+@slow
 class Aim(Case):
     """The roles are api (n1 to n3), cache (n4) and db (n5, n6)."""
 
+    @quick
     def test_a_dose_strikes_only_its_role_and_the_links_to_its_peer(self):
         self.project(IDLE, "fault: pause, role: db, slots: 12, duration_ms: 1",
                      "fault: partition, role: api, peer: db, slots: 12",
@@ -157,6 +158,7 @@ class LostReply(Case):
         self.assertNotIn("charged 2", self.log)
 
 
+@slow
 class Stops(Case):
     def stop(self, trap, keys, *words, end_ms=9000):
         self.write("app.sh", f"trap '{trap}' USR1 TERM; echo serves\n"
@@ -166,6 +168,7 @@ class Stops(Case):
                      faults=f"begin_ms: 1000, end_ms: {end_ms}")
         self.run_project(PASS, *words)
 
+    @quick
     def test_a_server_gets_its_signal_and_time_to_drain(self):
         self.stop("sleep 0.4; echo drained; exit 3", "stop_signal: SIGUSR1, restart: always",
                   end_ms=60000)
@@ -209,6 +212,7 @@ class Stops(Case):
                 self.assertRegex(self.log, r"stop_signal: .* no signal|compose\.yaml:4\b.* no dur")
 
 
+@slow
 class Commands(Case):
     SERVICES = """
         services:
@@ -226,6 +230,7 @@ class Commands(Case):
                      "--time", "1h")
         self.assertIn(">/data/broken", self.one_line(PASS, "explain small.repro --time 1h"))
 
+    @quick
     def test_a_command_that_fails_or_hangs_is_reported(self):
         self.project(self.SERVICES, "fault: command, command: test -e /data/nothing")
         self.assertIn("`test -e /data/nothing` exited with status 1", self.run_project(PASS))
@@ -249,6 +254,7 @@ class Setup(Case):
                 self.assertEqual(self.time_of("kill begins") < 3, during == "true")
 
 
+@full
 class Example(Case):
     def test_each_fault_fires_in_the_scenario_that_shows_it(self):
         faults = "lost_reply", "graceful_stop", "rolling_restart", "command"
@@ -260,7 +266,3 @@ class Example(Case):
         result = self.one_line(PASS, "run", str(SCENARIOS / "servers/example_http.textproto"),
                                "--seed", "1", "--json")
         self.assertGreater(json.loads(result)["faults"]["http_error"], 0)
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -3,9 +3,8 @@
 import json
 import re
 import textwrap
-import unittest
 
-from harness import PASS, SeedbedTest
+from harness import PASS, SeedbedTest, quick, slow
 
 SCENARIO = """protocol: "servers"
 role { name: "server" command: "/usr/bin/python3 -S server.py" }
@@ -55,12 +54,14 @@ class Case(SeedbedTest):
         return [(float(time), words) for time, words in dict.fromkeys(lines)]
 
 
+@slow
 class Templates(Case):
     def starts(self, server, *settings, fault="kill"):
         self.write_programs(server=textwrap.dedent(server) + "\ntime.sleep(99)")
         said = self.said("n1", "role[server].restart_from_template=true", dose(fault), *settings)
         return [words for _, words in said]
 
+    @quick
     def test_a_restart_skips_the_loading_but_not_the_recovery_and_the_run_says_so(self):
         said = self.starts("""
             say("loaded")
@@ -107,11 +108,13 @@ class Templates(Case):
         self.assertEqual(said, ["old", "server.py"])
 
 
+@slow
 class EarlyFinalTurns(Case):
     def finals(self, *settings, code=0):
         said = self.said("c2", "limits.early_final_ms=500", *settings, code=code)
         return [round(time, 1) for time, _ in said]
 
+    @quick
     def test_they_begin_after_the_stated_time(self):
         self.assertEqual(self.finals(), [4.5, 4.5])
 
@@ -176,6 +179,7 @@ class Sleeps(Case):
         self.assertEqual([words for _, words in said], ["True", "False"])
 
 
+@slow
 class AimedFaults(Case):
     def test_auto_interrupts_a_brief_request_that_uniform_seeds_miss(self):
         self.write_programs(server="""
@@ -202,7 +206,3 @@ class AimedFaults(Case):
             "failures"]
         replayed = self.run_with(f"replay {found['reproducer']}", code=1)
         self.assertIn("the same run, event by event", replayed.stdout)
-
-
-if __name__ == "__main__":
-    unittest.main()

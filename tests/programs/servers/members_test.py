@@ -4,9 +4,8 @@ import json
 import pathlib
 import re
 import shutil
-import unittest
 
-from harness import FOUND, INCOMPLETE, PASS, REFUSED, SeedbedTest
+from harness import FOUND, INCOMPLETE, PASS, REFUSED, SeedbedTest, full, quick, slow
 
 HERE = pathlib.Path(__file__).resolve().parent
 HUNT = ("hunt", "s.textproto", "--workers", "1", "--store", "none", "--twice", "0")
@@ -62,6 +61,7 @@ class Case(SeedbedTest):
         return (self.folder / "r.repro").read_text()
 
 
+@full
 class Members(Case):
     def cluster(self, role, *doses, options=""):
         self.scenario(f'role {{ name: "db" {role} }}' + HEALTH % options, *doses)
@@ -155,6 +155,7 @@ class Members(Case):
             self.cluster(f'command: "sleep 9" {role}', fault)
             self.refused(text)
 
+    @quick
     def test_a_compose_file_has_the_fields(self):
         self.write("compose.yaml", """
             services:
@@ -175,6 +176,7 @@ class Members(Case):
         self.assert_in_order("n1 adds n2", "n2 (the first start is over")
 
 
+@full
 class Files(Case):
     SERVER = """
         cd /data
@@ -247,6 +249,7 @@ class Files(Case):
             self.refused(text)
 
 
+@slow
 class FirstStart(Case):
     # It syncs the name of its identity and not the content, and cannot start with an empty one.
     SERVER = """
@@ -264,6 +267,7 @@ class FirstStart(Case):
                       f"{role} }}"
                       "disk { lose_unsynced_percent: 100 }" + HEALTH % "", *doses, faults=faults)
 
+    @quick
     def test_only_what_is_written_before_readiness_becomes_durable(self):
         self.server(dose("crash"), faults="after_setup: true begin_ms: 1500 end_ms: 2000")
         self.run_once(FOUND)
@@ -324,7 +328,3 @@ class FirstStart(Case):
             self.assert_in_order("power_loss ends", "n1 starts with ['id']")
             self.run_once(PASS, self.DURABLE, "disk.lose_unsynced_percent=0")
             self.assert_in_order("power_loss ends", "n1 starts with ['id', 'request']")
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -5,14 +5,14 @@ A run also depends on the machine's libraries, so a test that needs a loss tries
 
 import importlib.util
 import pathlib
-import unittest
 
-from harness import PASS, SeedbedTest
+from harness import PASS, SeedbedTest, full, slow
 
 SCENARIOS = pathlib.Path(__file__).resolve().parents[3] / "scenarios/servers"
 CLIENT = "role[client].command=/usr/bin/python3 redis/client.py"
 
 
+@full
 class Redis(SeedbedTest):
     def setUp(self):
         super().setUp()
@@ -29,6 +29,7 @@ class Redis(SeedbedTest):
     def verdict(self, name, seed, *settings):
         return self.run_twice(SCENARIOS / f"{name}.textproto", seed, *settings)["verdict"]
 
+    @slow
     def test_a_primary_and_a_replica_pass_and_repeat(self):
         for seed in 1, 2, 3:
             self.assertEqual(self.verdict("redis_replica", seed), "pass")
@@ -51,6 +52,7 @@ class Redis(SeedbedTest):
         waits = f"{CLIENT} cluster --keys=6 --wait"
         self.assertEqual(self.verdict("redis_cluster", seed, waits), "pass")
 
+    @slow
     def test_a_unix_socket_in_the_data_directory_serves_again_after_a_kill(self):
         (self.folder / "server.sh").write_text(
             "redis-server --dir /data --protected-mode no --appendonly yes "
@@ -69,7 +71,3 @@ class Redis(SeedbedTest):
         self.run_twice(scenario, 1, "options.show_stderr=true")
         self.assertGreaterEqual(self.log.count("answer"), 2)
         self.assertEqual(self.log.count("answer PONG"), self.log.count("answer"))
-
-
-if __name__ == "__main__":
-    unittest.main()

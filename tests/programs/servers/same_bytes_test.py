@@ -7,7 +7,7 @@ import subprocess
 import textwrap
 import unittest
 
-from harness import NONDETERMINISM, PASS, ROOT, SeedbedTest, run
+from harness import NONDETERMINISM, PASS, ROOT, SeedbedTest, quick, run, slow
 
 ALL = ["events", "sent bytes", "written bytes", "printed bytes"]
 DICE = r"""
@@ -99,6 +99,7 @@ class Case(SeedbedTest):
         return json.loads(self.one_line(code, *words, "--json"))["comparison"]
 
 
+@slow
 class Twice(Case):
     def setUp(self):
         super().setUp()
@@ -116,6 +117,7 @@ class Twice(Case):
                 self.sender(statement)
                 self.assertIn(name, self.comparison(RUN, code=6)["byte_difference"])
 
+    @quick
     def test_the_first_byte_that_differs_is_shown(self):
         self.sender(OUTPUTS["to stderr"])
         self.assertRegex(self.one_line(NONDETERMINISM, RUN), r'at byte 500\d one run has "x+\d+')
@@ -149,6 +151,7 @@ class Twice(Case):
                           self.one_line(NONDETERMINISM, "replay", file))
 
 
+@slow
 class HonestPrograms(Case):
     def test_every_kind_of_output_repeats_and_replays(self):
         self.sender("\n".join(OUTPUTS.values()), source="cat value")
@@ -170,6 +173,7 @@ class HonestPrograms(Case):
                     self.seedbed(PASS, "replay t")
 
 
+@slow
 class Records(Case):
     def setUp(self):
         super().setUp()
@@ -197,7 +201,3 @@ class Records(Case):
 def setUpModule():
     if run(None, "setarch", "-R", "true").returncode != 0:
         raise unittest.SkipTest("the machine refuses fixed addresses")
-
-
-if __name__ == "__main__":
-    unittest.main()

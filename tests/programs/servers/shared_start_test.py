@@ -4,9 +4,8 @@ import json
 import os
 import signal
 import time
-import unittest
 
-from harness import SeedbedTest, unwrapped
+from harness import SeedbedTest, full, quick, unwrapped
 
 SCENARIO = """protocol: "servers"
 role { name: "server" command: "sh server.sh" }
@@ -35,6 +34,7 @@ AUTO = ["hunt", "s.textproto", "--explorer", "auto", "--workers", "1", "--store"
 WITHOUT_SNAPSHOTS = ["--set", "options.show_stderr=true"]
 
 
+@full
 class SharedStart(SeedbedTest):
     process_options = {"start_new_session": True}
 
@@ -84,6 +84,7 @@ class SharedStart(SeedbedTest):
                     return
         self.fail("no run from a shared start has failed")
 
+    @quick
     def test_the_first_ordinary_run_is_made_twice(self):
         hunt = json.loads(self.output_of(*AUTO, "--seeds", "5", "--json"))
         self.assertEqual(hunt["run_twice"], 1)
@@ -104,7 +105,3 @@ class SharedStart(SeedbedTest):
                 self.wait_until(self.snapshots)
                 os.killpg(hunt.pid, number)
             self.wait_until(lambda: not self.snapshots())
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -1,8 +1,7 @@
 """`auto` gives stalls a share of its time."""
 
-import unittest
 
-from harness import PASS, SeedbedTest
+from harness import PASS, SeedbedTest, full
 
 SCENARIO = """protocol: "servers"
 role { name: "server" command: "sh server.sh" }
@@ -21,6 +20,7 @@ sleep 99
 """
 
 
+@full
 class StallShare(SeedbedTest):
     def test_dear_runs_with_stalls_are_rare_but_are_made(self):
         self.write("s.textproto", SCENARIO)
@@ -30,7 +30,3 @@ class StallShare(SeedbedTest):
                                     "--seeds 60 --json")["probes"]
         self.assertGreater(probes["reachable: stalled"], 1)
         self.assertGreater(probes["reachable: plain"], 4 * probes["reachable: stalled"])
-
-
-if __name__ == "__main__":
-    unittest.main()

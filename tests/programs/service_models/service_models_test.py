@@ -2,9 +2,8 @@
 
 import json
 import pathlib
-import unittest
 
-from harness import SeedbedTest
+from harness import SeedbedTest, slow
 from toy_services import Feed, JobQueue, Lease, history
 
 SERVICES = (Feed, Lease, JobQueue)
@@ -44,11 +43,13 @@ class Files(Case):
         listed = self.text_of("list models", 0).split()
         self.assertLessEqual({kind.name for kind in SERVICES}, set(listed))
 
+    @slow
     def test_correct_services_pass_despite_lost_and_late_requests(self):
         for kind in SERVICES:
             with self.subTest(kind.name):
                 self.assertEqual(self.check_toy(kind, None, 200)["model"], kind.name)
 
+    @slow
     def test_each_planted_bug_is_found_and_named(self):
         for kind in SERVICES:
             for bug, name in kind.bugs.items():
@@ -107,6 +108,7 @@ class Files(Case):
             self.assertIn(mistake, said)
 
 
+@slow
 class Scenarios(Case):
     def run_with(self, settings, operations, code):
         (self.folder / "node.py").write_text(f"""import seedbed
@@ -171,7 +173,3 @@ node.run()
             ("ignore: ''", "needs the name of a function"),
         ]:
             self.assertIn(mistake, self.run_with(settings, [], 4))
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -1,5 +1,2 @@
 # `shrink` and `explain` on runs of programs, through the command line.
-seedbed_python_suites(SlowRuns slow_runs_test.py
-  QUICK Shrinking.test_seven_runs
-  SLOW Shrinking
-  FULL Limits)
+seedbed_python_suites(SlowRuns slow_runs_test.py)

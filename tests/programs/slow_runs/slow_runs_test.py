@@ -7,9 +7,8 @@ import signal
 import socketserver
 import threading
 import time
-import unittest
 
-from harness import SeedbedTest
+from harness import SeedbedTest, full, quick, slow
 
 # Each operation writes how often the client has been started.
 CLIENT = r"""
@@ -92,6 +91,7 @@ class Case(SeedbedTest):
         self.assertIn("the same run, event by event", self.output_of(f"replay {name}", code=1))
 
 
+@slow
 class Shrinking(Case):
     def test_the_result_does_not_depend_on_the_workers(self):
         one, four = (
@@ -104,6 +104,7 @@ class Shrinking(Case):
         self.assert_replays("4.repro")
         self.output_of("shrink whole.repro --workers 0 --out 0.repro", code=4)
 
+    @quick
     def test_seven_runs_leave_one_fault_and_one_turn(self):
         found = self.result("shrink whole.repro --workers 1 --out s.repro", code=130, STUCK="8")
         self.assertGreater(found["from"]["faults"], 20)
@@ -126,6 +127,7 @@ class Shrinking(Case):
         self.assert_replays("bare.repro")
 
 
+@full
 class Limits(Case):
     def test_shrink_keeps_the_original_if_its_first_run_outlasts_the_time(self):
         report = self.output_of("shrink whole.repro --time 300ms --out s.repro", STUCK="1")
@@ -189,7 +191,3 @@ class Limits(Case):
     def test_the_page_of_a_slow_failure_takes_two_runs(self):
         self.output_of("run s.textproto --seed 1 --html run.html", code=1, DELAY="1.1")
         self.assertEqual(len(self.lengths), 2)
-
-
-if __name__ == "__main__":
-    unittest.main()

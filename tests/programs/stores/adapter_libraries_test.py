@@ -8,6 +8,8 @@ import tempfile
 import unittest
 from pathlib import Path
 
+from harness import full
+
 NODES = Path(__file__).resolve().parents[3] / "nodes"
 # Each adapter answers with its arguments, so that their order and types show.
 EXCHANGES = {
@@ -119,17 +121,15 @@ class Python(Case):
                       f"{sys.executable} adapter.py")
 
 
+@full
 class Go(Case):
     def test_passes_arguments_and_answers(self):
         self.converse("go/server/adapter/seedbed_server.go", "adapter.go", GO,
                       "go build -o adapter *.go && ./adapter")
 
 
+@full
 class Java(Case):
     def test_passes_arguments_and_answers(self):
         self.converse("java/server/SeedbedServer.java", "Adapter.java", JAVA,
                       "javac *.java && java Adapter")
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -6,10 +6,9 @@ With SEEDBED_FULL=1, the correct servers get more seeds.
 import json
 import re
 import shutil
-import unittest
 from pathlib import Path
 
-from harness import IS_FULL_SUITE, REFUSED, SeedbedTest, require
+from harness import IS_FULL_SUITE, REFUSED, SeedbedTest, full, quick, require, slow
 
 HERE = Path(__file__).resolve().parent
 SCALE = 20 if IS_FULL_SUITE else 1
@@ -57,6 +56,7 @@ class Case(SeedbedTest):
         self.assertEqual(result["missing"], [])
 
 
+@full
 class Workloads(Case):
     def try_workload(self, workload, bug, check, variant="", role=""):
         self.scenario(workload, variant=variant, role=role)
@@ -67,6 +67,7 @@ class Workloads(Case):
     def test_stale_reads_of_a_replica(self):
         self.try_workload("register", "stale_reads", "Linearizable", role="count: 2")
 
+    @slow
     def test_a_cas_that_does_not_compare(self):
         self.scenario("register", "blind_cas", rest=CALM)
         self.expect_finding("Linearizable")
@@ -89,6 +90,7 @@ class Workloads(Case):
         self.expect_pass(1, "--set", "history.consistency=strong-read-committed")
 
 
+@full
 class BurstsAndOperators(Case):
     def test_only_a_burst_overloads_the_server(self):
         self.scenario("set", "sheds_load", rest=CALM)
@@ -113,6 +115,7 @@ class BurstsAndOperators(Case):
                 self.expect_pass(3, "--set", "workload.bursts=12", "--gaps", "warn")
 
 
+@full
 class PlantedBugs(Case):
     """Each bug shows in the run of one seed, which the correct server passes."""
 
@@ -128,6 +131,7 @@ class PlantedBugs(Case):
     def test_a_counter_that_loses_an_increment(self):
         self.expect_only_with("no_isolation", "counter", "the writes add up to", rest=RACES)
 
+    @quick
     def test_a_bank_that_loses_a_transfer(self):
         self.expect_only_with("no_isolation", "bank", "Linearizable: read", rest=RACES)
 
@@ -156,6 +160,7 @@ class PlantedBugs(Case):
         self.assertEqual(self.run_once()["check"], "Linearizable")
 
 
+@full
 class CorrectServers(Case):
     CASES = (("counter", "", "Linearizable"), ("bank", "", "Linearizable"), ("lock", "", "Lease"),
              ("lock", "sessions", "Lease"), ("unique-ids", "", "UniqueIds"), ("log", "", "Feed"))
@@ -181,6 +186,7 @@ class CorrectServers(Case):
                 self.assertGreater(result["operations"]["info"], 200)
 
 
+@full
 class FinalReads(Case):
     def test_each_workload_notices_a_disk_that_is_wiped_after_the_last_turn(self):
         rest = """workload { operations: 20 think_ms: 20 }
@@ -218,6 +224,7 @@ class FinalReads(Case):
         self.assertGreater(result["operations"]["ok"], 25)
 
 
+@slow
 class Adapters(Case):
     def test_the_report_names_the_mistake(self):
         for variant, words in (
@@ -277,6 +284,7 @@ class Adapters(Case):
         self.assertEqual((result["verdict"], result["warnings"]), ("pass", []))
 
 
+@full
 class Loading(Case):
     def recorded(self, *words, scenario="server.textproto"):
         """The scenario as a reproducer has it, without line breaks."""
@@ -300,6 +308,7 @@ class Loading(Case):
         self.assertIn("durable_first_start: true", text)
         self.assertNotIn("isolate_leader", self.recorded("--set", "role[toy].count=1"))
 
+    @quick
     def test_own_fields_win(self):
         self.scenario(role='ready: "true"', rest="""
             role { name: "kit" count: 1 } history { consistency: "sequential" }
@@ -349,6 +358,7 @@ class Loading(Case):
                 self.assertIn(message, ran.stderr)
 
 
+@full
 class Templates(Case):
     def try_template(self, language, source, build):
         require(build.split()[0])
@@ -372,7 +382,3 @@ class Templates(Case):
 
     def test_java(self):
         self.try_template("java", "Server.java", "javac -d build *.java")
-
-
-if __name__ == "__main__":
-    unittest.main()

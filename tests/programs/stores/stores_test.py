@@ -10,7 +10,7 @@ import runpy
 import shutil
 import unittest
 
-from harness import IS_FULL_SUITE, ROOT, SeedbedTest, require
+from harness import IS_FULL_SUITE, ROOT, SeedbedTest, full, require, slow
 
 SCALE = 20 if IS_FULL_SUITE else 1
 DURABLE = "acknowledged commits survive"
@@ -58,13 +58,16 @@ class Case(SeedbedTest):
         self.assertEqual((result["failures"], result["verdicts"]["pass"]), ([], seeds * SCALE))
 
 
+@full
 class PlantedBugs(Case):
     def test_the_correct_store_passes_even_with_torn_sectors(self):
         self.expect_pass(6, *self.log_store(), "--set", "options.data.torn_sectors=true")
 
+    @slow
     def test_a_missing_sync(self):
         self.expect_finding(self.log_store("no_sync"), DURABLE)
 
+    @slow
     def test_a_commit_of_several_records(self):
         self.expect_finding(self.log_store("splits"), "commits are atomic", "a commit has set")
 
@@ -83,10 +86,12 @@ class PlantedBugs(Case):
     def test_an_abort_after_a_disk_error(self):
         self.expect_finding(self.log_store("aborts"), "ProgramRuns", "panicked")
 
+    @slow
     def test_stale_reads(self):
         only_puts_and_gets = ("--set", "workload.omitted_operations=0xee")
         self.expect_finding((*self.log_store("stale_reads"), *only_puts_and_gets), "reads return")
 
+    @slow
     def test_a_listing_with_deleted_keys(self):
         self.expect_finding(self.log_store("lists_deleted_keys"), "lists exactly its keys")
 
@@ -96,6 +101,7 @@ class PlantedBugs(Case):
         self.assertIn(DURABLE, " ".join(ran.stdout.split()))
 
 
+@slow
 class Mistakes(Case):
     def test_the_report_names_the_mistake(self):
         for mistake, message in (("returns_text", "get() must return bytes, not str"),
@@ -117,6 +123,7 @@ class Mistakes(Case):
         self.assertIn("seedbed hunt", self.call(*self.log_store()[1].split(), code=None).stderr)
 
 
+@full
 class Templates(Case):
     def try_template(self, language, source, build, command):
         require(build[0])
@@ -140,6 +147,7 @@ class Templates(Case):
                           "target/debug/adapter")
 
 
+@full
 class Sqlite(Case):
     def test_it_passes_with_a_rollback_journal(self):
         # The host's SQLite may have the race in its write-ahead log that the benchmark hunts.
@@ -150,7 +158,3 @@ class Sqlite(Case):
         result = self.hunt(50, "--set", "setting[journal_mode].value=OFF",
                            scenario="servers/sqlite_everything")
         self.assertEqual(result["verdicts"]["violation"], 1)
-
-
-if __name__ == "__main__":
-    unittest.main()

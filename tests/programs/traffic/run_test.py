@@ -6,7 +6,7 @@ import re
 import tempfile
 import unittest
 
-from harness import Project, require, require_supervisor
+from harness import Project, require, require_supervisor, slow
 
 SCENARIO = pathlib.Path(__file__).resolve().with_name("scenario.textproto")
 
@@ -59,6 +59,7 @@ class Reports(Case):
         self.assertIn("have no TCP or UDP packets", ran.stderr)
 
 
+@slow
 class Captures(Case):
     FIELDS = ("frame.time_epoch", "_ws.col.Source", "_ws.col.Destination", "http.request.uri",
               "http.response.code", "pgsql.query", "pgsql.tag", "ip.checksum.status",
@@ -100,7 +101,3 @@ class Captures(Case):
         remarks = "\n".join(self.values("_ws.expert.message"))
         self.assertIn("Connection reset", remarks)
         self.assertNotRegex(remarks, "(?i)captured|out-of-order|retransmission|malformed|window")
-
-
-if __name__ == "__main__":
-    unittest.main()

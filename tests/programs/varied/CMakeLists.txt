@@ -1,7 +1,4 @@
 # Varied workloads and drawn settings, through the command line. A suite exits with 77 where the
 # supervisor cannot run.
 seedbed_python_suites(Varied varied_test.py
-  QUICK Workloads.test_an_assignment
-  SLOW Settings
-  FULL Workloads
   ENVIRONMENT PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/programs/gaps)

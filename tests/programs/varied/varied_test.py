@@ -3,11 +3,10 @@
 import collections
 import json
 import random
-import unittest
 
 import gaps_test
 from gaps_test import ALWAYS
-from harness import FOUND, PASS, PYTHON, REFUSED
+from harness import FOUND, PASS, PYTHON, REFUSED, full, quick, slow
 
 SERVER = 'protocol: "servers" role { name: "kv" command: "sleep 1000" }\n'
 SHORT = "faults { end_ms: 2000 } limits { progress_ms: 4000 settle_ms: 0 }\n"
@@ -50,6 +49,7 @@ class Case(gaps_test.Case):
         self.assertIn(message, " ".join(self.log.split()))
 
 
+@full
 class Workloads(Case):
     def test_seeds_draw_every_dimension_within_the_written_bounds(self):
         writer = 'role { name: "writer" client: true count: 1 command: "sh turns.sh" }'
@@ -64,6 +64,7 @@ class Workloads(Case):
         self.assertLessEqual({"0", str(2 << 20)}, seen["workload.max_value_bytes"])
         self.assertGreater(len(seen["workload.omitted_operations"]), 15)
 
+    @quick
     def test_an_assignment_or_a_draw_of_the_scenario_takes_precedence(self):
         own = 'draw { field: "workload.operations" value: "7" }'
         self.scenario("sh turns.sh cat /proc/seedbed/node.json", "workload { vary: true }" + own)
@@ -154,6 +155,7 @@ class Workloads(Case):
         self.assert_refused("s.textproto:5")
 
 
+@slow
 class Settings(Case):
     FEW = "workload { operations: 1 final_operations: 1 }"
 
@@ -212,7 +214,3 @@ class Settings(Case):
             self.scenario("sh turns.sh", self.FEW, f'env: "A={{draw:a|{text}}}"')
             codes.add(self.start("run s.textproto --seed 1", errors="replace").returncode)
         self.assertEqual(codes, {PASS, REFUSED})
-
-
-if __name__ == "__main__":
-    unittest.main()

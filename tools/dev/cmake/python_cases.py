@@ -1,49 +1,43 @@
-"""Runs a script's unittest suites, or a part of them, and reports each case (suite/cases.py).
+"""Runs a script's unittest suites, or one test of it, and reports each case (suite/cases.py).
 
-    python_cases.py SCRIPT [PART ALL_PARTS...]
+    SEEDBED=build/release/bin/seedbed python_cases.py SCRIPT [SUITE | SUITE.MODE | SUITE.CASE]
 
-A part is a suite, such as `Runs`, or the cases of a suite whose names have one beginning, such as
-`Runs.test_a_restart`. A case belongs to the longest part that matches it, so it runs exactly once.
-The script ends with `unittest.main()`, and leaves its exit status to this program.
+python_modes.py says which cases SUITE and SUITE.MODE have. The script can import tests/harness.
 """
 
-import runpy
+import importlib
 import sys
 import unittest
 from pathlib import Path
+from types import ModuleType
 
-sys.path[0] = str(Path(__file__).resolve().parents[1])
+sys.path.append(str(Path(__file__).resolve().parents[1]))
 
+from python_modes import tests_of  # noqa: E402
 from suite.unittest_cases import run_cases  # noqa: E402
 
-
-def load_part(part: str, *all_parts: str) -> unittest.TestSuite:
-    suite = part.partition(".")[0]
-    parts = [other for other in all_parts if other.partition(".")[0] == suite]
-
-    def part_of(case: str) -> str:
-        return max(filter(f"{suite}.{case}".startswith, parts), key=len, default="")
-
-    suite_class = getattr(sys.modules["__main__"], suite)
-    cases = unittest.defaultTestLoader.getTestCaseNames(suite_class)
-    if unmatched := [case for case in cases if not part_of(case)]:
-        sys.exit(f"CMakeLists.txt does not register {suite}.{unmatched[0]}")
-    if empty := set(parts) - set(map(part_of, cases)):
-        sys.exit(f"CMakeLists.txt registers {min(empty)}, which has no case")
-    return unittest.TestSuite(suite_class(case) for case in cases if part_of(case) == part)
+HARNESS = Path(__file__).resolve().parents[3] / "tests/harness"
+LOADER = unittest.defaultTestLoader
 
 
-def main(script: str, *parts: str) -> None:
-    def run_script_cases(**_options: object) -> None:
-        sys.exit(run_cases(load_part(*parts) if parts else
-                           unittest.defaultTestLoader.loadTestsFromModule(sys.modules["__main__"])))
+def load_test(script: Path, module: ModuleType, name: str) -> unittest.TestSuite:
+    cases = {test: [f"{test.partition('.')[0]}.{case}" for case in found.cases]
+             for test, found in tests_of(script).items()}
+    defined = {f"{suite.__name__}.{case}" for suite in vars(module).values()
+               if isinstance(suite, type) and issubclass(suite, unittest.TestCase)
+               and suite.__module__ == module.__name__ for case in LOADER.getTestCaseNames(suite)}
+    if unregistered := defined.difference(*cases.values()):
+        sys.exit(f"ctest would never run {min(unregistered)}: define it in {script.name} itself")
+    return LOADER.loadTestsFromNames(cases.get(name, [name]), module)
 
-    sys.argv, sys.path[0] = [script], str(Path(script).parent)
-    sys.path.insert(1, str(Path(__file__).resolve().parents[3] / "tests/harness"))
-    vars(unittest)["main"] = run_script_cases
-    runpy.run_path(script, run_name="__main__")
-    sys.exit(f"{script} ran no test: it must end with unittest.main()")
+
+def main(file: str, name: str = "") -> int:
+    script = Path(file).resolve()
+    sys.argv, sys.path[:1] = [file], [str(script.parent), str(HARNESS)]
+    module = importlib.import_module(script.stem)
+    suite = load_test(script, module, name) if name else LOADER.loadTestsFromModule(module)
+    return run_cases(suite)
 
 
 if __name__ == "__main__":
-    main(*sys.argv[1:])
+    sys.exit(main(*sys.argv[1:]))

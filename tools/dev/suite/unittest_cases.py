@@ -52,7 +52,8 @@ def cases_of(tests: list[unittest.TestCase], result: Result) -> list[Case]:
         skips += [(test.id(), reason) for test in affected]
 
     def name_of(test_id: str) -> str:
-        return test_id.replace("__main__.", "")
+        """Without the name of the module, which every id of a case begins with."""
+        return test_id.removeprefix(f"{type(tests[0]).__module__}.")
 
     return [*(Case(name_of(test_id)) for test_id in sorted(passed_ids)),
             *(Case(name_of(test_id), has_failed=True) for test_id in sorted(failed_ids)),
