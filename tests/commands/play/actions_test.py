@@ -4,8 +4,8 @@ import bisect
 import itertools
 import json
 import random
-import unittest
 
+from harness import full, quick, slow
 from player import SECOND, Case, Refused, changes_in, data_of, events_in
 
 SHORT_RAFT = ("raft/calm", "--set", "faults.end_ms=4000", "--set", "workload.operations=40")
@@ -22,7 +22,9 @@ def servers_of(player):
     return [node["name"] for node in player.run["nodes"] if node["is_server"]]
 
 
+@slow
 class Actions(Case):
+    @quick
     def test_after_a_crash_of_the_leader_another_one_is_elected(self):
         player = self.play(*SHORT_RAFT)
         past, leader = player.load(SECOND), player.leader(SECOND)
@@ -120,6 +122,7 @@ class Actions(Case):
         self.assertIn("No request has succeeded", stall["text"])
         self.assertEqual(player.verdict()["name"], "pass")
 
+    @quick
     def test_after_a_quiet_start_only_the_users_requests_are_sent(self):
         player = self.play(*SHORT_RAFT, "--quiet-start")
         self.assertEqual(of_kind(player.load(4 * SECOND - 1), "invoke"), [])
@@ -145,7 +148,7 @@ class Actions(Case):
                                       ('server: "n1"', 'server: "c6"', "c6 does not take"),
                                       ('at: "1', 'at: "x1', "is not a time")]:
             (self.folder / "edited.repro").write_text(player.reproducer().replace(right, wrong))
-            self.assertIn(message, " ".join(self.seedbed("replay", "edited.repro").stderr.split()))
+            self.assertIn(message, " ".join(self.start("replay", "edited.repro").stderr.split()))
 
     def test_the_server_whose_timer_is_fired_wins_the_first_election(self):
         player = self.play(*SHORT_RAFT)
@@ -205,7 +208,7 @@ class Actions(Case):
 
     def test_the_page_of_a_plain_run_has_the_played_logs_at_its_own_events(self):
         player = self.play(*SHORT_RAFT)
-        self.seedbed("run", *SHORT_RAFT, "--seed", "1", "--html", "run.html")
+        self.start("run", *SHORT_RAFT, "--seed", "1", "--html", "run.html")
         page = data_of((self.folder / "run.html").read_text())
         plain = [event.index for event in player.load() if event.label != "ShownState"]
         self.assertEqual(len(events_in(page)), len(plain))
@@ -230,7 +233,7 @@ class Actions(Case):
 class SystemsCase(Case):
     def scenario_of_each_system(self):
         scenarios = {}
-        for row in json.loads(self.seedbed("list", "scenarios", "--json").stdout):
+        for row in json.loads(self.start("list", "scenarios", "--json").stdout):
             system, _, name = row["scenario"].partition("/")
             if name == "calm" or system not in scenarios:
                 scenarios[system] = row["scenario"]
@@ -239,6 +242,7 @@ class SystemsCase(Case):
         return scenarios.values()
 
 
+@full
 class Systems(SystemsCase):
     def test_every_system_takes_the_actions_and_replays_them(self):
         for scenario in self.scenario_of_each_system():
@@ -253,6 +257,7 @@ class Systems(SystemsCase):
                 self.assert_replays(player)
 
 
+@full
 class Students(SystemsCase):
     """No action of a student makes correct code fail."""
 
@@ -285,9 +290,10 @@ class Students(SystemsCase):
             self.assert_replays(player)
 
 
+@slow
 class Openings(Case):
     def test_a_learners_node_is_played_while_it_is_deterministic(self):
-        self.seedbed("learn", "start", "raft", "--lang", "python")
+        self.start("learn", "start", "raft", "--lang", "python")
         node, answer = self.folder / "raft/node.py", self.folder / "raft/answer"
         node.write_text(node.read_text().replace('"not written yet"', 'open("answer").read()'))
         answer.write_text("one")
@@ -299,7 +305,7 @@ class Openings(Case):
             player.act(SECOND, "crash", node="n2")
 
     def test_wrong_arguments_are_named(self):
-        self.seedbed("learn", "start", "raft", "--lang", "python")
+        self.start("learn", "start", "raft", "--lang", "python")
         taken = str(self.play(*SHORT_RAFT).address.port)
         (self.folder / "compose.yaml").write_text("services: {app: {command: sleep 9}}\n")
         for arguments, message in [([], "name a scenario"),
@@ -309,10 +315,6 @@ class Openings(Case):
                                    (["raft.b01-commit-old-term", "--seed", "2"], "its own seed"),
                                    (["--puzzle", "raft-lost-entri"], "raft-lost-entry"),
                                    (["compose.yaml"], "no real servers")]:
-            refused = self.seedbed("play", "--no-open", *arguments)
+            refused = self.start("play", "--no-open", *arguments)
             self.assertEqual(refused.returncode, 4, arguments)
             self.assertIn(message, " ".join(refused.stderr.split()))
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -1,15 +1,16 @@
 """A full disk is named as the cause, and nothing is called written that was not."""
 
-import unittest
 
-from machines import EXEC, INCONCLUSIVE, PASS, ROOT, Case, in_namespace
+from harness import INCONCLUSIVE, INTERNAL_ERROR, PASS, ROOT, full
+from machines import EXEC, Case, in_namespace
 
-UNWRITTEN = 3
+UNWRITTEN = INTERNAL_ERROR
 CALM = ROOT / "scenarios/raft/calm.textproto"
 HUNT = ["hunt", CALM, "--seeds", "2", "--workers", "1"]
 SUITE = [*EXEC, "--suite", "--seeds", "1"]
 
 
+@full
 class FullDisk(Case):
     def setUp(self):
         super().setUp()
@@ -66,7 +67,3 @@ class FullDisk(Case):
                       ["exec", "--seeds", "1", "--", "sh", "-c", "echo a >/tmp/a"]):
             ran = self.server.seedbed(INCONCLUSIVE, *words, TMPDIR=str(self.full))
             self.assertIn("no space or quota left", ran.text)
-
-
-if __name__ == "__main__":
-    unittest.main()

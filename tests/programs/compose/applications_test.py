@@ -1,25 +1,32 @@
 """What happens when the services of a Compose file run: time scales, late state, Docker's
 behaviour, stand-ins and outside hosts.
-
-    SEEDBED=build/release/bin/seedbed python3 tests/programs/compose/applications_test.py [SUITE]
 """
 
-import glob
 import itertools
 import os
 import pathlib
 import re
 import shutil
 import subprocess
-import unittest
 
-from compose_test import FOUND, INCONCLUSIVE, NO_FAULTS, PASS, REFUSED, SEEDBED, Case
+from compose_harness import NO_FAULTS, ComposeTest
+from harness import (
+    FOUND,
+    INCONCLUSIVE,
+    PASS,
+    PYTHON,
+    REFUSED,
+    full,
+    quick,
+    require,
+    require_postgres,
+    slow,
+)
 
 PROGRAMS = pathlib.Path(__file__).resolve().parent / "programs"
-PYTHON = "/usr/bin/python3 -S"
 
 
-class Application(Case):
+class Application(ComposeTest):
     def write_store(self, service="", extension="history: {model: set}", faults="{dose: []}"):
         shutil.copytree(PROGRAMS, self.folder, dirs_exist_ok=True)
         self.write("compose.yaml", f"""
@@ -36,15 +43,11 @@ class Application(Case):
             """)
 
     def hunt(self, code, seeds, *words):
-        report = self.seedbed(code, "hunt", "compose.yaml", "--seeds", str(seeds), "--workers", "1",
-                              "--store", "none", *words)
-        return " ".join(report.split())
-
-    def need(self, program):
-        if shutil.which(program) is None:
-            self.skipTest(f"there is no {program}")
+        return self.one_line(code, "hunt", "compose.yaml", "--seeds", str(seeds), "--workers", "1",
+                             "--store", "none", *words)
 
 
+@slow
 class Late(Application):
     EVENTUAL = "history: {model: set, consistency: eventual}"
 
@@ -66,6 +69,7 @@ class Late(Application):
         self.write_store("environment: {TWICE: c2.3}", self.EVENTUAL)
         self.assertIn("EventualSet: c2.3 is there twice", self.run_project(FOUND))
 
+    @full
     def test_a_stated_bound_is_binding(self):
         late = "environment: {LAST_LATE_S: 40}"
         self.write_store(late, self.EVENTUAL + "\n              limits: {progress_ms: 30000}")
@@ -74,6 +78,7 @@ class Late(Application):
         self.assertIn("is lost", self.run_project(FOUND, "--set", "limits.progress_ms=30000"))
         self.assertIn("is lost", self.run_project(FOUND, "--set", "limits.look_again_ms=20000"))
 
+    @full
     def test_a_shrunk_run_still_looks_again(self):
         self.write_store("environment: {LAST_LATE_S: 40}")
         self.run_project(FOUND, "--record", "late.repro")
@@ -105,6 +110,7 @@ class Late(Application):
               {extension}
             """)
 
+    @full
     def test_health_and_tests_may_come_back_late_but_not_never(self):
         connect = "import socket, time; time.sleep(0.3); socket.create_connection(('api', 8000), 1)"
         for extension in "", f'tests: {PYTHON} -c "{connect}"':
@@ -144,6 +150,7 @@ class Late(Application):
         self.assertIn("'eventual' needs the model", self.log)
 
 
+@full
 class TimeScales(Application):
     def test_a_client_makes_up_for_lost_work_although_its_service_starts_slowly(self):
         self.write_store(faults="{begin_ms: 100, end_ms: 3000, dose: {fault: kill, "
@@ -184,8 +191,7 @@ class TimeScales(Application):
     def test_a_long_hunt_says_how_long_it_will_take(self):
         self.write("compose.yaml", "services: {app: {command: sleep 100000}}\n")
         words = ["hunt", "compose.yaml", "--seeds", "10000000", "--workers", "1", "--store", "none"]
-        with subprocess.Popen([SEEDBED, *words], cwd=self.folder, env=self.variables, text=True,
-                              stdout=subprocess.DEVNULL, stderr=subprocess.PIPE) as hunt:
+        with self.spawn(*words, stdout=subprocess.DEVNULL) as hunt:
             # A line of progress would come only after the estimate.
             lines = itertools.dropwhile(lambda line: "seeds" not in line and "ETA" not in line,
                                         hunt.stderr)
@@ -194,6 +200,7 @@ class TimeScales(Application):
         self.assertRegex(estimate, r"will take about \d+.*--explorer auto --time 10m")
 
 
+@slow
 class Containers(Application):
     def test_containers_have_the_names_that_docker_gives(self):
         self.write("names.sh", """
@@ -246,6 +253,7 @@ class Containers(Application):
                 """, NO_FAULTS)
             self.assertEqual("its timeout is 2000 ms" in self.run_project(code), code == FOUND)
 
+    @quick
     def test_a_container_ends_with_its_main_process(self):
         self.write("compose.yaml", """
             services:
@@ -304,7 +312,9 @@ class Containers(Application):
         self.assertEqual(self.services()["app"]["environment"], {"MODE": "fast"})
 
 
+@slow
 class Dockerfiles(Application):
+    @quick
     def test_the_steps_that_the_context_suffices_for_apply_and_the_others_are_named(self):
         self.write("src/entry.sh", '#!/bin/sh\necho "entry in $(basename $PWD)"\nexec "$@"\n')
         (self.folder / "src/entry.sh").chmod(0o755)
@@ -391,6 +401,7 @@ class Dockerfiles(Application):
         self.assertIn("programs that this host lacks", self.run_project(INCONCLUSIVE))
 
 
+@slow
 class OutsideWorld(Application):
     def write_payments(self, faults, host):
         self.write("pay.py", """
@@ -416,11 +427,13 @@ class OutsideWorld(Application):
 
     REPLIES = """{replies: {/other: no, "POST /charge/*": {status: 201, body: '{"id": 7}'}}}"""
 
+    @quick
     def test_a_stand_in_gives_fixed_replies(self):
         self.write_payments("{dose: []}", self.REPLIES)
         self.run_project(PASS)
         self.assertIn('paid {"id": 7}', self.log)
 
+    @full
     def test_a_stand_in_that_fails_is_no_fault_of_the_application(self):
         self.write_payments("{dose: []}", "{command: sh -c 'exit 3', port: 80}")
         self.assertIn("only a stand-in for payments.example", self.run_project(INCONCLUSIVE))
@@ -447,7 +460,7 @@ class OutsideWorld(Application):
         self.run_project(REFUSED, "--set", "clocks.start_date=2031-02-30")
 
     def test_a_certificate_of_today_gets_a_hint_at_a_date_that_works(self):
-        self.need("openssl")
+        require("openssl")
         subprocess.run(["openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-keyout",
                         "key.pem", "-out", "cert.pem", "-subj", "/CN=pay.example", "-addext",
                         "subjectAltName=DNS:pay.example"],
@@ -469,10 +482,10 @@ class OutsideWorld(Application):
         self.run_project(PASS, "--set", f"clocks.start_date={date[1]}")
 
 
+@full
 class StandIns(Application):
     def write_database(self, keys, extension=""):
-        if not glob.glob("/usr/lib/postgresql/*/bin/initdb"):
-            self.need("initdb")
+        require_postgres()
         self.write("compose.yaml", f"""
             services:
               db:
@@ -505,7 +518,7 @@ class StandIns(Application):
         self.run_project(PASS)
 
     def test_mariadb_reads_the_option_files_that_the_service_mounts(self):
-        self.need("mariadb-install-db")
+        require("mariadb-install-db")
         self.variables["LD_LIBRARY_PATH"] = os.environ.get("LD_LIBRARY_PATH", "")
         self.write("own.cnf", "[mysqld]\nmax_connections = 23\n")
         self.write("compose.yaml", """
@@ -535,7 +548,3 @@ class StandIns(Application):
             self.write_database("environment: {POSTGRES_PASSWORD: x}",
                                 f'no_rows: {{done: "{query}"}}')
             self.assertIn("failed at first: the query done", self.run_project(code))
-
-
-if __name__ == "__main__":
-    unittest.main()

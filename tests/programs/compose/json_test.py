@@ -1,13 +1,10 @@
-"""Scenarios in JSON, through the command line.
-
-    SEEDBED=build/release/bin/seedbed python3 tests/programs/compose/json_test.py [SUITE]
-"""
+"""Scenarios in JSON, through the command line."""
 
 import json
 import re
-import unittest
 
-from compose_test import PASS, REFUSED, Case
+from compose_harness import ComposeTest
+from harness import PASS, REFUSED, slow
 
 NODES = {"role": [{"name": "s", "command": "true"}, {"name": "c", "command": "true", "client": 1}]}
 NODES_TEXT = 'role { name: "s" command: "true" } role { name: "c" command: "true" client: true }\n'
@@ -19,7 +16,7 @@ RATES = """loss_permille { min: 0 max: 30 } duplicate_permille { min: 0 max: 30 
            reorder_permille { min: 0 max: 100 }"""
 
 
-class JsonCase(Case):
+class JsonCase(ComposeTest):
     def recorded(self, name, content):
         """The scenario of a run of that file, with the hash by which a change is noticed."""
         (self.folder / name).write_bytes(content)
@@ -105,6 +102,7 @@ class Reading(JsonCase):
             self.assert_refused(content, "it.json:1: ", message)
 
 
+@slow
 class Defaults(JsonCase):
     def test_they_are_those_of_the_released_libraries(self):
         self.assert_means({"defaults": "faults"},
@@ -138,7 +136,3 @@ class Defaults(JsonCase):
         self.assertIn("the optional fault message_reorder never fired", result["warnings"])
         self.assertIn("message_loss", " ".join(result["gaps"]))
         self.assertNotIn("message_reorder", " ".join(result["gaps"]))
-
-
-if __name__ == "__main__":
-    unittest.main()

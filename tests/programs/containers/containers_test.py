@@ -1,7 +1,4 @@
-"""The life and the files of containers, through the command line.
-
-    SEEDBED=build/release/bin/seedbed python3 tests/programs/containers/containers_test.py [SUITE]
-"""
+"""The life and the files of containers, through the command line."""
 
 import json
 import pathlib
@@ -9,17 +6,15 @@ import re
 import shutil
 import subprocess
 import sys
-import unittest
 
-sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1] / "compose"))
+from compose_harness import NO_FAULTS, ComposeTest
+from harness import FOUND, INCONCLUSIVE, PASS, PYTHON, SEEDBED, quick, slow
+
 sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1] / "images"))
 
 from builder import archive, entry, folder, host_programs, saved, tar
-from compose_test import FOUND, INCONCLUSIVE, NO_FAULTS, PASS, SEEDBED, Case
 
 HERE = pathlib.Path(__file__).resolve().parent
-PYTHON = "/usr/bin/python3 -S"
-THIRD_RULES = ("--set", "options.supervision.rules=THIRD")
 
 
 def one_fault(fault, role):
@@ -28,10 +23,9 @@ def one_fault(fault, role):
             "duration_ms: 1000, max_disk_operation: 9, at_disk_operation_percent: 0}}}\n")
 
 
-class EngineResults(Case):
+@slow
+class EngineResults(ComposeTest):
     def compare(self, way, cases=HERE.parents[1] / "containers"):
-        self.write("compose.yaml", "services: {a: {command: 'true'}}\n", NO_FAULTS)
-        self.run_project(PASS)  # or skips
         return subprocess.run(
             [sys.executable, HERE.parents[2] / "tools/dev/compare_engine", cases, "--stored", way,
              "--seedbed", SEEDBED], capture_output=True, text=True, check=False,
@@ -68,7 +62,7 @@ class EngineResults(Case):
         self.assertIn("a, exit: the engine has None, and Seedbed 0", ran.stdout)
 
 
-class Reading(Case):
+class Reading(ComposeTest):
     def test_files_are_read_as_docker_reads_them(self):
         self.write("e.env", "A=1")
         self.write("f.env", "A=2\nLogging:Level=1")
@@ -84,7 +78,9 @@ class Reading(Case):
                          (["included"], {"A": "2", "Logging:Level": "1"}))
 
 
-class Life(Case):
+@slow
+class Life(ComposeTest):
+    @quick
     def test_process_one_gets_orphans_and_only_the_signals_that_it_handles(self):
         self.write("main.py", """
             import os, signal, time
@@ -98,20 +94,17 @@ class Life(Case):
         self.run_project(PASS)
         self.assert_in_order("ids 1 0 orphan 7", "reloaded")
 
-    def test_a_stop_signal_without_a_handler_works_only_behind_an_init_or_by_earlier_rules(self):
-        for init, rules, end in [("false", "THIRD", "has not stopped"),
-                                 ("true", "THIRD", "killed by signal 15"),
-                                 ("false", "SECOND", "killed by signal 15")]:
+    def test_a_stop_signal_without_a_handler_works_only_behind_an_init(self):
+        for init, end in ("false", "has not stopped"), ("true", "killed by signal 15"):
             self.write("compose.yaml", f"services: {{a: {{command: sleep 999, init: {init}}}}}\n",
                        one_fault("graceful_stop", "a"))
-            self.run_project(PASS, "--set", f"options.supervision.rules={rules}")
+            self.run_project(PASS)
             self.assertIn(end, self.log)
 
     def test_a_finished_job_stays_finished(self):
         self.write("compose.yaml", "services: {job: {command: mkdir /data/once}}\n",
                    one_fault("kill", "job"))
         self.run_project(PASS)
-        self.run_project(FOUND, "--set", "options.supervision.rules=SECOND")
 
     def test_each_different_crash_behind_a_restart_policy_is_shown_with_a_seed(self):
         self.write("main.py", """
@@ -172,7 +165,8 @@ class Life(Case):
             self.run_project(code)
 
 
-class Files(Case):
+@slow
+class Files(ComposeTest):
     def test_a_tmpfs_is_empty_at_each_start_and_the_mounts_below_it_stay(self):
         self.write("main.sh", """
             mkdir /run/lock && cat /run/settings || exit 0
@@ -230,8 +224,6 @@ class Files(Case):
         self.run_project(PASS)
         self.assert_in_order("/plain {False}", "/no {False}", "/yes {True}", "/last {False}",
                              "/long {False}", "/dev/shm {False}", "/plain/volume {True}")
-        self.run_project(PASS, *THIRD_RULES)
-        self.assertEqual(self.log.count("{True}"), 7)
 
     def test_a_program_of_the_project_runs_although_a_tmpfs_lies_over_its_folder(self):
         shutil.copy("/bin/echo", self.folder)
@@ -243,12 +235,11 @@ class Files(Case):
     def test_shared_memory_has_64_mib_unless_the_service_says_otherwise(self):
         self.write("main.sh", "for mib in 64 65 81; do fallocate -l ${mib}M /dev/shm/a && "
                    "echo $mib fit; rm /dev/shm/a; done\n")
-        for keys, words, largest in [("", (), "64"), ("shm_size: 0", (), "64"),
-                                     ("shm_size: 80m", (), "65"), ("ipc: host", (), "81"),
-                                     ("", THIRD_RULES, "81")]:
+        for keys, largest in [("", "64"), ("shm_size: 0", "64"), ("shm_size: 80m", "65"),
+                              ("ipc: host", "81")]:
             self.write("compose.yaml", f"services: {{a: {{command: sh main.sh, {keys}}}}}\n",
                        NO_FAULTS)
-            self.run_project(PASS, *words)
+            self.run_project(PASS)
             self.assertEqual(re.findall(r"(\d+) fit", self.log)[-1], largest, keys)
 
     def test_two_stars_match_within_a_name_as_in_docker(self):
@@ -258,12 +249,12 @@ class Files(Case):
         self.write("app/Dockerfile", "FROM debian\nWORKDIR /srv/shop\nCOPY . .\n")
         self.write("compose.yaml", "services: {a: {build: app, command: "
                    "[find, ., -type, f, -printf, '<%P>']}}\n", NO_FAULTS)
-        for patterns, words, ignored in [
-                ("**.log", (), ["a.log", "d/a.log"]), ("**.log", THIRD_RULES, ["a.log"]),
-                ("**.log\n! **/d/**", (), ["a.log"]), ("a**b", (), ["ab", "aq/r/b"]),
-                ("**.?\naq**", (), ["aq/r/b", "aqb", "d/.t"]), ("[!y]x", (), ["!x"])]:
+        for patterns, ignored in [
+                ("**.log", ["a.log", "d/a.log"]), ("**.log\n! **/d/**", ["a.log"]),
+                ("a**b", ["ab", "aq/r/b"]), ("**.?\naq**", ["aq/r/b", "aqb", "d/.t"]),
+                ("[!y]x", ["!x"])]:
             self.write("app/.dockerignore", patterns)
-            self.run_project(PASS, *words)
+            self.run_project(PASS)
             self.assertEqual([name for name in names if f"<{name}>" not in self.log], ignored)
 
     def test_a_stage_sees_only_the_global_arguments_that_it_declares(self):
@@ -311,7 +302,8 @@ class Files(Case):
         self.assertIn("a copied page", self.seedbed(FOUND, "replay", "a.bundle"))
 
 
-class SharedVolumes(Case):
+@slow
+class SharedVolumes(ComposeTest):
     def write_pair(self, first, second, faults):
         self.write("a.sh", first)
         self.write("b.sh", second)
@@ -335,6 +327,7 @@ class SharedVolumes(Case):
             self.assertEqual((self.log.count("b starts"), self.log.count("apart starts"),
                               re.findall(r"=\d", self.log)[-1]), (starts, 1, last), self.log)
 
+    @quick
     def test_a_lock_holds_against_the_others_until_its_holder_is_killed(self):
         take = (f"""exec {PYTHON} -c 'import fcntl, sys, time; file = open(sys.argv[1], "w"); """
                 """fcntl.lockf(file, fcntl.LOCK_EX); print(sys.argv[1]); time.sleep(999)' """)
@@ -402,7 +395,3 @@ class SharedVolumes(Case):
         rows = [int(count) for count in re.findall(r"sees (\d+) rows", self.log)]
         self.assertGreaterEqual(max(rows), len(rows))
         self.assertGreater(min(self.log.count("a sees"), self.log.count("b sees")), 3)
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -1,18 +1,15 @@
 """What each file system loses, and how it fills up: docs/reference/data_directory.md.
 
-    SEEDBED=build/release/bin/seedbed python3 tests/programs/data_directory/losses_test.py [SUITE]
-
 With SEEDBED_FULL=1, GroupCommit tries 500 seeds, and RealImages runs if it may mount.
 """
 
-import os
 import shutil
 import subprocess
 import unittest
 
 from data_directory_test import LOSE_ALL, PROGRAMS, Case, one_fault
+from harness import IS_FULL_SUITE, full, slow
 
-FULL = os.environ.get("SEEDBED_FULL") == "1"
 POWER = f"/usr/bin/python3 -S {PROGRAMS / 'power.py'}"
 CALM = "faults { end_ms: 1000 }"
 SYSTEMS = ("", "ext4", "xfs", "posix")
@@ -40,6 +37,7 @@ class Power(Case):
         self.scenario(f"{POWER} {case} /data", on(system) + odds + one_fault("crash"))
 
 
+@full
 class GroupCommit(Case):
     def verdicts(self, version, seeds):
         self.compile("group_commit")
@@ -52,7 +50,7 @@ class GroupCommit(Case):
         self.assertIn("violation", self.verdicts("wrong", 10))
 
     def test_counting_before_the_sync_passes(self):
-        seeds = 500 if FULL else 10
+        seeds = 500 if IS_FULL_SUITE else 10
         self.assertEqual(self.verdicts("right", seeds), {"pass": seeds})
 
     def test_synchronous_writes_that_share_a_position_do_not_overlap(self):
@@ -67,6 +65,7 @@ class GroupCommit(Case):
         self.assertEqual(self.outputs(2), {"20"})
 
 
+@full
 class FileSystems(Power):
     def test_each_keeps_what_its_rules_say(self):
         for case, states in WORST.items():
@@ -123,10 +122,11 @@ class FileSystems(Power):
                          *[lambda: pwrite(file(), b"x" * draw(5000), draw(20000))] * 2]
                 for _ in range(150): attempt(calls[draw(len(calls))])
                 time.sleep(0.1), print("done")""", on(system) + one_fault("crash"))
-            for seed in range(1, 11 if FULL else 2):
+            for seed in range(1, 11 if IS_FULL_SUITE else 2):
                 self.assertEqual("".join(self.output(seed)), "done" * 4)
 
 
+@slow
 class Space(Case):
     def on_one_mib(self, code):
         self.script(code, "options { data { capacity_mib: 1 } }" + CALM)
@@ -162,6 +162,7 @@ class Space(Case):
             print(os.WTERMSIG(os.wait()[1]))"""), ["7"])
 
 
+@slow
 class Errors(Case):
     def test_a_write_caches_only_its_own_bytes(self):
         self.script("""
@@ -215,6 +216,7 @@ class Tears(Case):
         self.assertEqual(self.states("true", 4), {"aaaa" + "b" * count for count in range(5)})
 
 
+@slow
 class Eviction(Case):
     ALWAYS = "options { data { evict_percent: 100 } }"
     FAILING_SYNCS = "disk { sync_error_ppm { min: 1000000 max: 1000000 } }" + CALM
@@ -258,9 +260,10 @@ class Eviction(Case):
 
     def test_more_than_a_hundred_percent_are_refused(self):
         self.scenario("true", "options { data { evict_percent: 101 } }")
-        self.assertIn("choose 0 to 100", self.seedbed("run", "s.textproto").stderr)
+        self.assertIn("choose 0 to 100", self.start("run", "s.textproto").stderr)
 
 
+@slow
 class Panics(Case):
     PANICS = ("os.abort()", "os.kill(os.getpid(), 11)", "os._exit(134)",
               "write(2, b'panic: no sync'), os._exit(2)",
@@ -295,7 +298,7 @@ class Reports(Case):
             fsync(create("new")), os.rename("new", "db"), write(log, b"abc"), write(log, b"de")
             for name in range(50): create(str(name))""", LOSE_ALL + one_fault("crash"))
         for words in (("run", "s.textproto", "--seed", "1", "--trace", "t"), ("check", "t")):
-            report = " ".join(self.seedbed(*words, "--details").stdout.split())
+            report = " ".join(self.start(*words, "--details").stdout.split())
             for line in ("power cut lost the new name /data/new; ext4 would keep that: try --set "
                          "options.data.file_system=ext4",
                          "power cut lost the rename of /data/new to /data/db; ext4 could lose",
@@ -304,7 +307,8 @@ class Reports(Case):
                 self.assertIn(line, report)
 
 
-@unittest.skipUnless(FULL, "needs SEEDBED_FULL=1")
+@full
+@unittest.skipUnless(IS_FULL_SUITE, "needs SEEDBED_FULL=1")
 class RealImages(Power):
     def mounted(self, image, command):
         script = f"mount -o loop {image} m && {command} && umount m"
@@ -335,7 +339,3 @@ class RealImages(Power):
 
     def test_xfs(self):
         self.expect_simulated("xfs")
-
-
-if __name__ == "__main__":
-    unittest.main()

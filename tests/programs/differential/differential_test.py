@@ -1,22 +1,16 @@
-"""Programs print the same natively and under the supervisor.
-
-    SEEDBED=build/release/bin/seedbed \
-        python3 tests/programs/differential/differential_test.py [SUITE]
-"""
+"""Programs print the same natively and under the supervisor."""
 
 import os
 import pathlib
 import re
 import shutil
 import subprocess
-import tempfile
 import textwrap
-import unittest
 
-SEEDBED = os.path.abspath(os.environ["SEEDBED"])
+from harness import IS_FULL_SUITE, PYTHON, SeedbedTest, slow
+
 HERE = pathlib.Path(__file__).resolve().parent
-PYTHON = "/usr/bin/python3 -S"
-SEEDS = 300 if os.environ.get("SEEDBED_FULL") else 20
+SEEDS = 300 if IS_FULL_SUITE else 20
 NOBODY = {"user": 65534, "group": 65534, "extra_groups": []} if os.geteuid() == 0 else {}
 
 
@@ -27,26 +21,23 @@ def lines_by_case(output):
     return cases
 
 
-class Case(unittest.TestCase):
+class Case(SeedbedTest):
     def setUp(self):
-        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        super().setUp()
         self.folder.chmod(0o777)
 
     def simulate(self, command, count=1, options=""):
         (self.folder / "s.textproto").write_text(
             f'protocol: "servers" role {{ name: "s" count: {count} command: "{command}" }}\n'
             f"options {{ show_stderr: true {options} }} limits {{ settle_ms: 600000 }}")
-        ran = subprocess.run([SEEDBED, "run", "s.textproto", "--seed", "1", "--twice"],
-                             cwd=self.folder, capture_output=True, text=True,
-                             stdin=subprocess.DEVNULL, check=False)
-        if "need the supervisor" in ran.stderr:
-            self.skipTest(ran.stderr.strip())
+        ran = self.start("run s.textproto --seed 1 --twice")
         for expected in ("exited with status 0", "run twice   the same"):
             self.assertTrue(expected in ran.stderr + ran.stdout, ran.stderr[-900:] + ran.stdout)
         self.report = ran.stdout
         return lines_by_case(ran.stderr)
 
 
+@slow
 class RandomCalls(Case):
     def compare(self, script, arguments, folders=("private",)):
         shutil.copyfile(HERE / script, self.folder / script)
@@ -229,9 +220,6 @@ class Nodes(Case):
             show(call, 444, 0, 0, 1)"""
         self.assertEqual(self.results_of(script), ["[1, 1, 0]", "EINVAL", "ENOMEM", "ENOSYS"])
         self.assertNotRegex(self.report, "mincore|landlock")
-        self.assertEqual(self.results_of(script, options="supervision { rules: FIRST }"),
-                         ["ENOSYS"] * 4)
-        self.assertRegex(self.report, "(?s)landlock.*mincore|mincore.*landlock")
 
     def test_the_limit_of_processes_counts_zombies(self):
         self.assertEqual(self.results_of("""
@@ -239,7 +227,3 @@ class Nodes(Case):
             resource.setrlimit(resource.RLIMIT_NPROC, (2, 2))
             for then in lambda: time.sleep(1), os.wait, os.wait:
                 show(lambda: os.fork() > 0 or os._exit(0)), then()"""), ["True", "EAGAIN", "True"])
-
-
-if __name__ == "__main__":
-    unittest.main()

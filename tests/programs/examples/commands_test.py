@@ -1,28 +1,30 @@
-"""What the commands do with example requests.
-
-    SEEDBED=build/release/bin/seedbed python3 tests/programs/examples/commands_test.py [SUITE]
-"""
+"""What the commands do with example requests."""
 
 import json
 import pathlib
 import shutil
-import sys
-import unittest
 from xml.etree import ElementTree
 
-sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1] / "compose"))
+from compose_harness import ComposeTest
+from harness import (
+    FOUND,
+    INCOMPLETE,
+    INCONCLUSIVE,
+    INTERNAL_ERROR,
+    PASS,
+    PYTHON,
+    REFUSED,
+    full,
+    slow,
+)
 
-from compose_test import FOUND, INCONCLUSIVE, PASS, REFUSED, Case
-
-INTERNAL_ERROR, INCOMPLETE = 3, 7
-PYTHON = "/usr/bin/python3 -S"
 READS = ["GET /tickets", "GET /vouchers"]
 TICKETS = ["POST /tickets", *READS]
 BOTH = ["POST /vouchers", *TICKETS]
 ONE_KILL = {"end_ms": 1000, "dose": {"fault": "kill", "role": "kiosk", "odds_percent": 100}}
 
 
-class Kiosk(Case):
+class Kiosk(ComposeTest):
     def declare(self, requests, more=None, **environment):
         shutil.copy(pathlib.Path(__file__).with_name("kiosk.py"), self.folder)
         self.write("requests.http", "\n###\n".join(
@@ -63,6 +65,7 @@ class Plain(Kiosk):
         self.assertNotRegex(report, "faults|operations")
 
 
+@full
 class Hunts(Kiosk):
     def test_every_finding_has_its_reproducer_in_every_report(self):
         self.declare(BOTH)
@@ -125,7 +128,7 @@ class Hunts(Kiosk):
         self.declare(TICKETS)
         self.assertIn("SKIPPED", self.hunt(PASS, "--shard", "2/2", "--store", "2.sqlite"))
         self.assertIn("no store has the search",
-                      " ".join(self.seedbed(INCOMPLETE, "merge", "2.sqlite").split()))
+                      self.one_line(INCOMPLETE, "merge", "2.sqlite"))
         self.hunt(FOUND, "--shard", "1/2", "--store", "1.sqlite")
         merged = self.seedbed(FOUND, "merge", "1.sqlite", "2.sqlite", "--record", "kept", "--json")
         self.assertEqual(([one["check"] for one in merged["groups"]], merged["missing"]),
@@ -133,6 +136,7 @@ class Hunts(Kiosk):
         self.assertEqual(len(self.reproducers("kept")), 1)
 
 
+@slow
 class Gaps(Kiosk):
     def gaps(self, *words):
         return [gap["kind"] for gap in self.hunt(INCOMPLETE, "--json", *words)["gap_details"]]
@@ -154,6 +158,7 @@ class Gaps(Kiosk):
         self.assertIn("--run-timeout", self.log)
 
 
+@slow
 class Reproducers(Kiosk):
     def test_a_trial_shrinks_and_is_explained(self):
         self.declare(BOTH)
@@ -186,7 +191,3 @@ class Reproducers(Kiosk):
         self.declare(BOTH, FIXED="1")
         fixed = self.seedbed(PASS, "test", "compose.yaml", "--json")
         self.assertEqual([replay["what"] for replay in fixed["replays"]], ["stays fixed"] * 2)
-
-
-if __name__ == "__main__":
-    unittest.main()

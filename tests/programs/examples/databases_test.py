@@ -1,7 +1,4 @@
-"""The rows of databases in the outcome of a trial.
-
-    SEEDBED=build/release/bin/seedbed python3 tests/programs/examples/databases_test.py [SUITE]
-"""
+"""The rows of databases in the outcome of a trial."""
 
 import glob
 import json
@@ -10,7 +7,8 @@ import re
 import shutil
 import unittest
 
-from commands_test import PASS, Case
+from compose_harness import ComposeTest
+from harness import PASS, full, quick, slow
 
 CONSOLE = "/usr/bin/python3 -S console.py"
 
@@ -20,7 +18,7 @@ def request(script, target="/"):
             "body": script}
 
 
-class Database(Case):
+class Database(ComposeTest):
     def setUp(self):
         super().setUp()
         shutil.copy(pathlib.Path(__file__).with_name("console.py"), self.folder)
@@ -84,6 +82,7 @@ class SqlTests:
              "- db.large (number of rows)=5000"])
 
 
+@full
 @unittest.skipUnless(glob.glob("/usr/lib/postgresql/*/bin/initdb"), "needs the package postgresql")
 class Postgres(SqlTests, Database):
     SERVICE = {"image": "postgres", "healthcheck": {"test": "pg_isready -U ann"},
@@ -103,6 +102,7 @@ class Postgres(SqlTests, Database):
             ["+ db.it's.t t=1", "+ db.own.things a=2"])
 
 
+@full
 @unittest.skipUnless(shutil.which("mariadb-install-db"), "needs the package mariadb-server")
 class MariaDB(SqlTests, Database):
     SERVICE = {"image": "mysql", "healthcheck": {"test": "healthcheck.sh"},
@@ -120,6 +120,7 @@ class MariaDB(SqlTests, Database):
             ['+ db.own.it\'s a="00ff" b=1 c="é" d="d"'])
 
 
+@slow
 class Redis(Database):
     SERVICE = {"image": "redis", "command": ["--requirepass", "a b", "--port", "7000"],
                "healthcheck": {"test": "true"}}
@@ -129,6 +130,7 @@ class Redis(Database):
         super().setUp()
         self.require_redis()
 
+    @quick
     def test_each_key_without_an_expiry_and_each_member_is_a_record(self):
         self.assertEqual(self.changes(
             "RPUSH jobs old kept",
@@ -178,7 +180,8 @@ class Redis(Database):
         self.assertEqual(self.changes_in("shop.textproto"), ['+ db.a key="a" value="1"'])
 
 
-class Sqlite(Case):
+@slow
+class Sqlite(ComposeTest):
     changes_in = Database.changes_in
 
     def changes(self, path, before, tested):
@@ -201,7 +204,3 @@ class Sqlite(Case):
                     "UPDATE t SET a = x'00ff'; INSERT INTO words VALUES ('w'); "
                     "PRAGMA cache_size = 1; BEGIN; UPDATE t SET a = zeroblob(200000)"),
                     ['+ api.t a="00ff" id=1', "- api.t a=0.5 id=1"])
-
-
-if __name__ == "__main__":
-    unittest.main()

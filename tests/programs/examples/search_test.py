@@ -1,14 +1,11 @@
-"""What the search among example requests finds, and what it lets pass.
-
-    SEEDBED=build/release/bin/seedbed python3 tests/programs/examples/search_test.py [SUITE]
-"""
+"""What the search among example requests finds, and what it lets pass."""
 
 import json
 import pathlib
 import shutil
-import unittest
 
-from commands_test import FOUND, PASS, PYTHON, Case
+from compose_harness import ComposeTest
+from harness import FOUND, PASS, PYTHON, full, require_postgres, slow
 
 HERE = pathlib.Path(__file__).parent
 # The id is that of another installation, as in a README.
@@ -21,7 +18,7 @@ curl localhost:8000/shows/1b9d6bcd-bbfd-4b2d-9b5d-ab8dfbbd4bed
 """
 
 
-class Search(Case):
+class Search(ComposeTest):
     def hunt(self, code, *words):
         report = self.seedbed(code, "hunt", "compose.yaml", "--store", "none", *words)
         return report if "--json" in words else " ".join(report.split())
@@ -30,6 +27,7 @@ class Search(Case):
         return [failure["message"] for failure in self.hunt(FOUND, "--json")["failures"]]
 
 
+@full
 class Theatre(Search):
     def declare(self, bug="", **more):
         shutil.copy(HERE / "theatre.py", self.folder)
@@ -67,6 +65,7 @@ class Theatre(Search):
         self.assertRegex(self.hunt(PASS), "accepted .*pay_example POST /charges")
 
 
+@slow
 class Stock(Search):
     def test_a_service_without_any_read_is_tested(self):
         shutil.copy(HERE / "stock.py", self.folder)
@@ -79,10 +78,11 @@ class Stock(Search):
         self.assertRegex(self.hunt(PASS), r"tried \d+ overlaps of [1-9]")
 
 
+@full
 class Shop(Search):
     def setUp(self):
         super().setUp()
-        self.require_postgres()
+        require_postgres()
         self.require_redis()
         shutil.copytree(HERE / "shop", self.folder, dirs_exist_ok=True)
 
@@ -111,7 +111,3 @@ class Shop(Search):
     def test_all_features_pass_when_they_are_fixed(self):
         self.write(".env", "FIXED=1\n")
         self.assertIn("dropped effect of 10 of 10", self.hunt(PASS))
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -1,4 +1,4 @@
-"""Tests of `seedbed exec`. SEEDBED names the program, and the arguments name the suites."""
+"""Tests of `seedbed exec`."""
 
 import json
 import os
@@ -6,41 +6,30 @@ import pathlib
 import shutil
 import subprocess
 import sys
-import tempfile
 import unittest
 
-SEEDBED = os.environ["SEEDBED"]
+from harness import SEEDBED, SeedbedTest, full, slow
+
 HERE = pathlib.Path(__file__).resolve().parent
 RUNNER = [SEEDBED, "exec", "--workers", "2", "--seeds", "3", "--"]
 DICE = ["bash", "-c", 'n=$((RANDOM % 4)); echo "{threw} $n"; [ $n != 0 ]']
 
 
-class Case(unittest.TestCase):
-    def setUp(self):
-        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
-        self.temporary = self.enterContext(tempfile.TemporaryDirectory())
-        self.environment = {**os.environ, "TMPDIR": self.temporary}
+class Case(SeedbedTest):
+    process_options = {"errors": "surrogateescape"}
 
-    def call(self, *words, code=0, **options):
-        defaults = {"stdout": subprocess.PIPE, "stderr": subprocess.PIPE}
-        if "input" not in options:
-            defaults["stdin"] = subprocess.DEVNULL
-        done = subprocess.run(
-            words, cwd=self.folder, env=self.environment, errors="surrogateescape", timeout=800,
-            **defaults | options,
-        )
-        if code is not None:
-            self.assertEqual(done.returncode, code, f"{done.stdout}\n{done.stderr}"[-5000:])
-        return done
+    def setUp(self):
+        super().setUp()
+        self.temporary = self.variables["TMPDIR"] = str(self.temporary_folder())
+
+    def call(self, *command, **options):
+        return super().call(*command, timeout=800, **options)
 
     def exec(self, *words, **options):
         return self.call(SEEDBED, "exec", "--workers", "2", *words, **options)
 
     def report(self, *words, **options):
         return json.loads(self.exec("--json", *words, **options).stdout)
-
-    def write(self, name, text):
-        (self.folder / name).write_text(text)
 
     def build_locks(self):
         self.call("cc", "-g", "-pthread", "-o", "locks", HERE / "locks.c")
@@ -74,7 +63,6 @@ class OneRun(Case):
         self.call("cc", "-pthread", "-o", "io", HERE / "asynchronous_io.c")
         for path in ("file", "/data/file"):
             self.exec("--seeds", "3", "./io", path)
-        self.exec("--set", "options.supervision.rules=SECOND", "./io", "file", code=77)
         self.assertIn(subprocess.run(["./io", "file"], cwd=self.folder).returncode, (0, 77))
 
     def test_a_few_hundred_short_datagrams_fill_a_unix_socket(self):
@@ -85,8 +73,6 @@ try:
 except BlockingIOError: pass
 print(sent)""")
         self.assertIn(int(self.exec("/usr/bin/python3", "a.py").stdout), range(278, 400))
-        self.assertEqual(self.exec("--set", "options.supervision.rules=SECOND", "/usr/bin/python3",
-                                   "a.py").stdout, "9998\n")
 
     def test_a_signal_adds_128(self):
         self.exec("sh", "-c", "kill -TERM $$", code=143)
@@ -95,6 +81,7 @@ print(sent)""")
         run = self.report("sh", "-c", "sleep 9999 & sleep 60")["run"]
         self.assertEqual(run["virtual_ms"] // 1000, 60)
 
+    @full
     def test_a_long_start_that_loads_new_files_takes_little_virtual_time(self):
         for number in range(8):
             self.write(str(number), "")
@@ -138,7 +125,7 @@ print(sent)""")
         self.assertEqual(self.exec(sys.executable, "-Sc", script).stdout, "0o140600\n")
 
     def test_the_variables_of_google_test_reach_the_command(self):
-        self.environment["GTEST_FILTER"] = "{a}.*"
+        self.variables["GTEST_FILTER"] = "{a}.*"
         self.assertEqual(self.exec("printenv", "GTEST_FILTER").stdout, "{a}.*\n")
 
     def test_the_hidden_data_directory_is_mentioned(self):
@@ -180,6 +167,7 @@ print(sent)""")
         self.assertEqual(self.call(*ask, "--", "ls", "--no-s").stdout, "")
 
 
+@slow
 class Hunts(Case):
     def test_a_pass_prints_the_output_of_one_run(self):
         self.assertEqual(self.exec("--seeds", "5", "echo", "a").stdout, "a\n")
@@ -220,6 +208,7 @@ class Hunts(Case):
         for command in (found["repeat_seed"], found["repeat_shrunk"]):
             self.assertIn("is deadlocked", self.call("sh", "-c", command, code=124).stderr)
 
+    @full
     def test_a_stall_that_outlasts_the_command_is_shown(self):
         script = ": >ready & sleep 0.005; test -e ready"
         found = self.report("--seeds", "2000", "--shrink-time", "9m", "sh", "-c", script, code=1)
@@ -270,6 +259,7 @@ class Deadlocks(Case):
         self.assertRegex(done.stdout, "is deadlocked.*take_both at locks.c:")
 
 
+@slow
 @unittest.skipUnless(shutil.which("go"), "needs Go")
 class GoTest(Case):
     def test_go_test_gets_results_coverage_and_stacks(self):
@@ -291,17 +281,19 @@ class GoTest(Case):
         self.assertRegex(done.stderr, r"(?s)SIGQUIT.*dice\.TestSix")
 
 
+@full
 @unittest.skipUnless(shutil.which("cargo"), "needs Cargo")
 class Cargo(Case):
     def test_exec_is_a_runner(self):
         self.write("Cargo.toml", '[package]\nname = "a"\nversion = "0.1.0"\n[lib]\npath = "a.rs"')
         self.write("a.rs", "#[test] fn good() {} #[test] fn bad() { panic!() }")
-        self.environment["CARGO_TARGET_X86_64_UNKNOWN_LINUX_GNU_RUNNER"] = " ".join(RUNNER)
+        self.variables["CARGO_TARGET_X86_64_UNKNOWN_LINUX_GNU_RUNNER"] = " ".join(RUNNER)
         cargo = ["cargo", "test", "--offline", "--lib"]
         self.assertEqual(self.call(*cargo, "good").stdout.count("1 passed"), 1)
         self.assertIn("seed 1 fails", self.call(*cargo, code=1).stderr)
 
 
+@full
 class CTest(Case):
     def test_exec_is_an_emulator(self):
         self.write("CMakeLists.txt", f"""cmake_minimum_required(VERSION 3.20)
@@ -317,6 +309,7 @@ class CTest(Case):
         self.assertRegex(done.stdout, r"(?s)good \.+ +Passed.*is deadlocked")
 
 
+@slow
 @unittest.skipUnless(shutil.which("pytest"), "needs pytest")
 class Pytest(Case):
     def test_pytest_leaves_only_its_report(self):
@@ -326,8 +319,10 @@ class Pytest(Case):
         self.assertEqual(sorted(os.listdir(self.folder)), ["r.xml", "test_a.py"])
 
 
+@slow
 @unittest.skipUnless(shutil.which("javac"), "needs a JDK")
 class Java(Case):
+    @full
     def test_the_jvm_prints_its_stacks_at_the_time_limit(self):
         self.write("A.java", "class A { public static void main(String[] words) throws Exception {"
                    " Thread.currentThread().join(); } }")
@@ -339,7 +334,3 @@ class Java(Case):
         done = self.exec("--seeds", "2", "--set", "options.supervision.stall_percent=100",
                          "--set", "options.supervision.stall_at=sync", "java", "-version")
         self.assertIn("no thread stalls in libjvm.so", " ".join(done.stderr.split()))
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -1,10 +1,11 @@
-"""Tests of `regress` and `test` with the reproducers of `exec`. The arguments name the suites."""
+"""Tests of `regress` and `test` with the reproducers of `exec`."""
 
 import json
 import shutil
 import unittest
 
-from exec_test import SEEDBED, Case
+from exec_test import Case
+from harness import SEEDBED, full, slow
 
 KEPT = "seedbed_reproducers"
 # A lost update, in a test that also gives its workers only 50 ms.
@@ -34,6 +35,7 @@ class RelapseCase(Case):
         return row
 
 
+@slow
 class Relapses(RelapseCase):
     def build(self, add=RACY, start=0, header=""):
         self.write("jobs.c", header + JOBS)
@@ -68,6 +70,7 @@ class Relapses(RelapseCase):
         self.assertIn("still fails", self.call(SEEDBED, "test", "raft/partitions", code=1).stdout)
 
 
+@full
 @unittest.skipUnless(shutil.which("go"), "needs Go")
 class GoRelapses(RelapseCase):
     def build(self, name, body):
@@ -101,19 +104,16 @@ func TestCoinToss(t *testing.T) {{}}""")
         self.assertNotIn("later edits", self.call(SEEDBED, "replay", file).stderr)
 
 
+@full
 @unittest.skipUnless(shutil.which("pytest"), "needs pytest")
 class PytestRelapses(RelapseCase):
     def test_a_module_counts_although_only_its_bytecode_was_read(self):
-        self.environment.pop("PYTHONDONTWRITEBYTECODE", None)
-        self.environment |= {"PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1",
-                             "PYTHONPYCACHEPREFIX": self.temporary + "/bytecode"}
+        self.variables.pop("PYTHONDONTWRITEBYTECODE", None)
+        self.variables |= {"PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1",
+                           "PYTHONPYCACHEPREFIX": self.temporary + "/bytecode"}
         self.write("shop.py", "PRICE = 1\n")
         self.write("test_shop.py", "import shop\ndef test_price(): assert shop.PRICE == 20\n")
         self.call("pytest", code=1)
         self.exec("--suite", "--seeds", "1", "--record", KEPT, "pytest", code=1)
         self.write("shop.py", "PRICE = 20\n")
         self.assertEqual(self.judged(0, "--nearby", "1")["what"], "stays fixed")
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -1,10 +1,11 @@
-"""How runtimes are recognised. SEEDBED names the program, and the arguments name the suites."""
+"""How runtimes are recognised."""
 
 import json
 import shutil
 import unittest
 
-from exec_test import HERE, SEEDBED, Case
+from exec_test import HERE, Case
+from harness import SEEDBED, slow
 
 SCENARIO = """protocol: "servers" role {{ name: "server" command: "{}" }}
     options {{ check_health: true {} }} faults {{ end_ms: 2000 }}"""
@@ -34,12 +35,12 @@ class Variables(Case):
     def test_only_the_exact_variables_of_the_session_are_removed(self):
         kept = ["TERMINATION_GRACE", "TERMS_URL", "SSH_PORT", "COLUMNS", "DBUS_NAME", "TMUX_DIR"]
         removed = ["TERM", "TERM_PROGRAM", "SSH_TTY", "TMUX", "SUDO_USER", "XDG_SESSION_ID"]
-        self.environment |= dict.fromkeys(kept + removed, "5")
+        self.variables |= dict.fromkeys(kept + removed, "5")
         lines = self.exec("printenv").stdout.splitlines()
         self.assertEqual([name for name in kept + removed if f"{name}=5" in lines], kept)
 
     def test_the_defaults_of_all_runtimes_yield_to_the_user(self):
-        self.environment = {"PATH": "/usr/bin:/bin", "PYTHONHASHSEED": "7"}
+        self.variables = {"PATH": "/usr/bin:/bin", "PYTHONHASHSEED": "7"}
         lines = self.exec("--set", "options.supervision.stall_percent=0", "printenv").stdout.split()
         self.assertEqual(
             [line for line in lines if not line.startswith(("SEEDBED", "ANTI", "PWD", "PATH"))],
@@ -104,12 +105,13 @@ class Files(WithServer):
         self.assertFalse((self.folder / "log").exists())
 
 
+@slow
 @unittest.skipUnless(shutil.which("node"), "needs Node.js")
 class NodeJs(WithServer):
     def setUp(self):
         super().setUp()
         shutil.copy(self.call("node", "-p", "process.execPath").stdout.strip(), self.folder / "app")
-        self.environment["UV_USE_IO_URING"] = "1"
+        self.variables["UV_USE_IO_URING"] = "1"
 
     def test_its_probe_of_io_uring_excuses_only_a_failure_that_names_the_error(self):
         self.write("a", "throw new TypeError('no leader')")
@@ -122,7 +124,3 @@ class NodeJs(WithServer):
     def test_the_report_names_the_file_without_breakpoints(self):
         notes = json.dumps(self.report("--seeds", "3", "./app", "-e", "0")["notes"])
         self.assertRegex(notes, NO_BREAKPOINTS.format(r"(app|libnode\S*)"))
-
-
-if __name__ == "__main__":
-    unittest.main()

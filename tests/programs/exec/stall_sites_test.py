@@ -1,14 +1,11 @@
-"""Tests of what stall sites cost, and of where and when there are none.
-
-SEEDBED names the program, and the arguments name the suites.
-"""
+"""Tests of what stall sites cost, and of where and when there are none."""
 
 import json
-import os
 import shutil
 import unittest
 
-from exec_test import HERE, SEEDBED, Case
+from exec_test import HERE, Case
+from harness import IS_FULL_SUITE, SEEDBED, full, slow
 from stalls_test import WithProgram, option
 
 
@@ -26,6 +23,7 @@ class Emulation(Case):
         self.assertEqual(stepped, rare)
 
 
+@slow
 class Scenarios(WithProgram):
     def setUp(self):
         super().setUp()
@@ -39,7 +37,7 @@ class Scenarios(WithProgram):
     def stalls(self, *words):
         """The events of the stalls in a run, or in three runs of the full suite."""
         events = []
-        for seed in "123" if os.environ.get("SEEDBED_FULL") else "1":
+        for seed in "123" if IS_FULL_SUITE else "1":
             # Nothing judges these runs, so they are inconclusive.
             self.call(SEEDBED, "run", "a.textproto", "--seed", seed, "--trace", "a.seedtrace",
                       *words, code=2)
@@ -57,10 +55,8 @@ class Scenarios(WithProgram):
         done = self.call(SEEDBED, "run", "a.textproto", *words, code=4)
         self.assertIn('"up" names no role: there are left, right', done.stderr)
 
-    def test_stalls_begin_with_the_faults_except_under_the_first_rules(self):
-        for rules, is_early in [("SECOND", False), ("FIRST", True)]:
-            first = min(event["time_ns"] for event in self.stalls(*option("rules", rules)))
-            self.assertEqual(first < 1e9, is_early)
+    def test_stalls_begin_with_the_faults(self):
+        self.assertGreaterEqual(min(event["time_ns"] for event in self.stalls()), 1e9)
 
     def test_the_default_beginning_of_the_faults_does_not_postpone_stalls(self):
         text = (self.folder / "a.textproto").read_text()
@@ -68,6 +64,7 @@ class Scenarios(WithProgram):
         self.assertLess(min(event["time_ns"] for event in self.stalls()), 400e6)
 
 
+@full
 @unittest.skipUnless(shutil.which("go"), "needs Go")
 class GoInitialization(Case):
     def setUp(self):
@@ -97,8 +94,3 @@ func main() { later() }""")
     def test_code_stalls_from_main_or_the_first_go_statement(self):
         self.assertEqual(self.stalled_functions("./a"), {"later"})
         self.assertEqual(self.stalled_functions("./a", "go") - {"later"}, {"beside"})
-        self.assertIn("alone", self.stalled_functions(*option("rules", "FIRST"), "./a"))
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -1,11 +1,12 @@
-"""The shared starts of `exec`. SEEDBED names the program, and the arguments name the suites."""
+"""The shared starts of `exec`."""
 
 import json
 import resource
 import shutil
 import unittest
 
-from exec_test import HERE, SEEDBED, Case
+from exec_test import HERE, Case
+from harness import SEEDBED, full, quick, slow
 
 LONG, SHORT = "1600", "10"
 SHARED = "The seeds of a group run alike"
@@ -32,7 +33,9 @@ class Starts(Case):
         return report
 
 
+@slow
 class Groups(Starts):
+    @quick
     def test_twenty_seeds_share_a_long_start_and_nothing_after_it(self):
         early, late = self.numbers([1, 2, 20, 21, 22], "./starts", LONG, "threads")
         self.assertEqual([early.index(number) for number in early], [0, 0, 0, 3, 3])
@@ -61,6 +64,7 @@ class Groups(Starts):
         self.assertEqual((self.folder / "out").read_text().split()[0], expected.split()[0])
 
 
+@full
 class Snapshots(Starts):
     def failing(self, seeds, mode, workers=1):
         return self.hunt(seeds, "--keep-going", "--no-shrink", "./starts", LONG, mode,
@@ -109,7 +113,3 @@ class Snapshots(Starts):
         output = " ".join(done.stdout.split())
         if "built with a sanitizer" not in output:
             self.assertNotIn(NO_SNAPSHOT, output)
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -1,18 +1,17 @@
-"""Tests of the time that work takes, and of threads that wait beside others.
-
-SEEDBED names the program, and the arguments name the suites.
-"""
+"""Tests of the time that work takes, and of threads that wait beside others."""
 
 import shutil
 import sys
 import unittest
 
 from exec_test import HERE, Case
+from harness import full, quick, slow
 from stalls_test import option
 
 NO_STALLS = option("stall_percent", 0)
 
 
+@slow
 class Work(Case):
     def setUp(self):
         super().setUp()
@@ -27,6 +26,7 @@ class Work(Case):
     def test_a_loop_reaches_its_deadline_in_about_as_many_rounds_as_natively(self):
         self.assertIn(self.number("deadline"), range(300, 3000))
 
+    @quick
     def test_a_sleeping_thread_wakes_beside_a_busy_one(self):
         self.assertIn(self.number("beside_sleep"), range(300, 3000))
 
@@ -93,11 +93,8 @@ for pair in tcp, socket.socketpair:
         change(own, peer)
         waiter.join()
 """)
-        # Under the first rules, every wait is tried again at each step.
-        outputs = [self.exec(*NO_STALLS, *option("rules", rules), sys.executable, "-S", "a.py")
-                   for rules in ("FIRST", "SECOND")]
-        self.assertEqual(len(outputs[0].stdout.splitlines()), 20)
-        self.assertEqual(outputs[1].stdout, outputs[0].stdout)
+        ran = self.exec(*NO_STALLS, sys.executable, "-S", "a.py")
+        self.assertEqual(len(ran.stdout.splitlines()), 20)
 
     def test_a_large_write_and_a_read_of_all_its_bytes_are_no_deadlock(self):
         self.write("a.py", """
@@ -109,6 +106,7 @@ print(len(reader.recv(8 << 20, socket.MSG_WAITALL)))
         self.assertEqual(self.exec(*NO_STALLS, sys.executable, "-S", "a.py").stdout, f"{8 << 20}\n")
 
 
+@full
 @unittest.skipUnless(shutil.which("javac"), "needs a JDK")
 class JavaCompiler(Case):
     def test_a_hot_loop_is_compiled_while_it_runs(self):
@@ -118,6 +116,7 @@ class JavaCompiler(Case):
         self.assertRegex("\n".join(lines[:result]), r"% +4 +HotLoop::main")
 
 
+@full
 @unittest.skipUnless(shutil.which("node"), "needs Node.js")
 class NodeJsCompiler(Case):
     def test_the_endless_loop_of_a_worker_is_compiled_and_so_can_be_parked(self):
@@ -129,7 +128,3 @@ worker.on("message", () => setTimeout(() => worker.terminate(), 10));""")
         self.assertIn("were parked", done.stderr)
         # A loop that has not been compiled counts its rounds, and makes the run start again.
         self.assertEqual(done.stderr.count("set_tid_address("), 1)
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -1,15 +1,12 @@
-"""A fault that cannot strike is a gap, and a check that cannot fail is an error.
-
-    SEEDBED=build/release/bin/seedbed python3 tests/programs/gaps/futile_test.py [SUITE]
-"""
+"""A fault that cannot strike is a gap, and a check that cannot fail is an error."""
 
 import json
 import pathlib
 import shutil
 import subprocess
-import unittest
 
-from gaps_test import FOUND, INCOMPLETE, JUDGE, PASS, PYTHON, REFUSED, Case
+from gaps_test import JUDGE, Case
+from harness import FOUND, INCOMPLETE, PASS, PYTHON, REFUSED, full, quick, require, slow
 
 NODES = pathlib.Path(__file__).resolve().parents[3] / "nodes"
 FEW = ("--workers=1", "--twice=0")
@@ -38,6 +35,7 @@ class Idle(Case):
             self.assertIn(word, result["missing"][0])
 
 
+@slow
 class Doses(Idle):
     def test_each_obstacle_is_one_gap_that_is_printed_before_the_first_run(self):
         alone = "options { never_logged { pattern: 'x' } check_health: true }"
@@ -106,6 +104,7 @@ class Doses(Idle):
         self.scenario(PAUSE, more=JUDGE + variants)
         self.only_gap("bit_rot")
 
+    @quick
     def test_all_verbs_agree_and_none_advises_more_seeds(self):
         self.scenario("fault: 'bit_rot'")
         self.only_gap("bit_rot", seeds=20)
@@ -128,6 +127,7 @@ class Doses(Idle):
         self.hunt(FOUND, "kv", "faults.dose[bit_rot].slots=1", "disk.lose_unsynced_percent=100")
 
 
+@slow
 class Commands(Idle):
     FAILS = "fault: 'command' command: 'sh absent.sh'"
 
@@ -163,6 +163,7 @@ class Commands(Idle):
         self.hunt(PASS, "s", "expect.gap=no_failover", seeds=1)
 
 
+@slow
 class ComposeFiles(Case):
     SERVICE = "services:\n  app:\n    command: sleep 99\n"
 
@@ -202,6 +203,7 @@ class ComposeFiles(Case):
         self.assertRegex(self.seedbed(INCOMPLETE, *hunt, "--store=none"), r"two\s+sides")
 
 
+@slow
 class Checkers(Idle):
     def check(self, code, **fields):
         self.write("report.json", json.dumps({"findings": [], "checked": {"a": 1}, **fields}))
@@ -229,11 +231,8 @@ class Clients(Case):
             limits {{ progress_ms: 2000 settle_ms: 0 }}""")
         return self.run_once("s", code=code).get("reason")
 
-    def require(self, program):
-        if shutil.which(program) is None:
-            self.skipTest(f"{program} is not installed")
 
-
+@slow
 class PythonClients(Clients):
     def turn(self, code, statement, modules="sys", options=""):
         self.write("c.py", f"""
@@ -279,9 +278,10 @@ class PythonClients(Clients):
         self.assertIn("removes the `assert` statements", self.turn(FOUND, "fail()", options="-O"))
 
 
+@full
 class JavaScriptClients(Clients):
     def turn(self, code, statement):
-        self.require("node")
+        require("node")
         shutil.copy(NODES / "javascript/seedbed.js", self.folder)
         self.write("c.js", f"""const n = new (require("./seedbed.js").Node)();
             n.onTurn(() => {{ n.always(true, "runs"); {statement}; }}); n.run();""")
@@ -298,9 +298,10 @@ class JavaScriptClients(Clients):
         self.turn(PASS, "n.always('ab'.match(/b/), 'holds'); console.assert(true)")
 
 
+@full
 class JavaClients(Clients):
     def test_a_failed_assertion_in_a_thread_ends_the_client(self):
-        self.require("javac")
+        require("javac")
         self.write("Main.java", """
             class Main {
               public static void main(String[] words) {
@@ -317,7 +318,3 @@ class JavaClients(Clients):
         subprocess.run([*javac, NODES / "java/Node.java", "Main.java"], cwd=self.folder, check=True)
         java = "java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData -cp . Main"
         self.assertIn("an expectation", self.run_client(FOUND, java))
-
-
-if __name__ == "__main__":
-    unittest.main()

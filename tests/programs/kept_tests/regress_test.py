@@ -1,25 +1,25 @@
 """`regress` and reproducers of users' programs."""
 
-import json
 import shutil
-import unittest
 
-from project import BANK, HUNT, PYTHON, RELEASED, ProjectTest
+from harness import PYTHON, full, quick, slow
+from project import BANK, HUNT, RELEASED, ProjectTest
 
 # A report in text would first shrink the run.
 RECORD = ["run", "kv.textproto", "--seed", "1", "--json", "--record", "regs/a.repro"]
 
 
+@slow
 class Workflow(ProjectTest):
     def test_a_found_bug_is_kept_fixed_and_noticed_again_from_another_folder(self):
         self.keep("kv.textproto")
         regress = ["regress", "my project/regs", "--nearby", "4"]
         self.edit("server.py", "if sync:", "if True:")
-        fixed = self.seedbed(0, *regress, folder=self.place)
+        fixed = self.seedbed(0, *regress, cwd=self.place)
         self.assertIn("stays fixed", fixed)
         self.assertIn("with the recorded faults and with 4 nearby schedules", fixed)
         self.edit("server.py", "if True:", "if sync:")
-        back = self.seedbed(1, *regress, folder=self.place)
+        back = self.seedbed(1, *regress, cwd=self.place)
         self.assertIn("is back: violation Linearizable", back)
 
     def test_a_fix_that_makes_the_schedule_stale_passes_and_json_says_stale(self):
@@ -36,9 +36,10 @@ class Workflow(ProjectTest):
         self.assertTrue(self.regress(0)["scenario_changed"])
         self.assertIn("kv.textproto has changed", self.seedbed(1, "replay", "regs/a.repro"))
 
+    @quick
     def test_paths_are_relative_to_the_reproducer(self):
         self.seedbed(1, *RECORD)
-        row = self.regress(1, folder=self.place)
+        row = self.regress(1, cwd=self.place)
         self.assertRegex(row["what"], "^is back: violation Linearizable")
         self.assertFalse(row["changed"])
 
@@ -47,6 +48,7 @@ class Workflow(ProjectTest):
         self.assertEqual(self.regress(0, SYNC="1")["nearby_runs"], 2)
 
 
+@full
 class Scenarios(ProjectTest):
     def test_the_changes_of_the_shrinker_and_the_explorer_are_not_the_users(self):
         for options in (["--shrink"], ["--explorer=dense"], ["--explorer=branch", "--shrink"]):
@@ -64,7 +66,7 @@ class Scenarios(ProjectTest):
         self.edit("bank.textproto", "bank.py", "ids.py")
         options = ["--command", f"{PYTHON} 'my project/bank.py'", "--level", "supervised"]
         options += ["--set", "description=it's --set  here"]
-        self.keep("my project/bank.textproto", *options, folder=self.place)
+        self.keep("my project/bank.textproto", *options, cwd=self.place)
         self.assertFalse(self.regress(1)["changed"])
         self.edit("bank.textproto", "operations: 12", "operations: 14")
         row = self.regress(1)
@@ -87,7 +89,7 @@ class Scenarios(ProjectTest):
 
     def test_a_scenario_that_is_gone_is_named(self):
         self.keep("bank.textproto")
-        (self.project / "bank.textproto").unlink()
+        (self.folder / "bank.textproto").unlink()
         row = self.regress(1)
         self.assertRegex(row["what"], "^is back")
         self.assertIn("bank.textproto is gone", row["remark"])
@@ -99,35 +101,36 @@ class Scenarios(ProjectTest):
         self.regress(0)
 
 
+@slow
 class Places(ProjectTest):
     def move_project(self):
         """Returns the earlier place, which then has a copy without the bug."""
-        earlier, self.project = self.project, self.place / "clones/of/it"
-        shutil.copytree(earlier, self.project)
+        earlier, self.folder = self.folder, self.place / "clones/of/it"
+        shutil.copytree(earlier, self.folder)
         (earlier / "switches.py").write_text("HAS_BUG = IS_EDITED = False")
         return earlier
 
     def test_every_verb_finds_the_programs_of_a_clone_from_anywhere(self):
-        name = self.keep(self.project / "bank.textproto", folder="/").name
+        name = self.keep(self.folder / "bank.textproto", cwd="/").name
         earlier = self.move_project()
-        kept = self.project / "regs" / name
+        kept = self.folder / "regs" / name
         self.assertNotIn(self.place.name, kept.read_text().split("# What goes")[1])
-        self.assertIn("the same run", self.seedbed(1, "replay", kept, folder=earlier))
-        self.seedbed(0, "show", kept, folder=earlier)
-        self.assertIn("counts once", self.seedbed(0, "explain", kept, "--time", "1h", folder="/"))
-        small = self.project / "regs/deeper/small.repro"
+        self.assertIn("the same run", self.seedbed(1, "replay", kept, cwd=earlier))
+        self.seedbed(0, "show", kept, cwd=earlier)
+        self.assertIn("counts once", self.seedbed(0, "explain", kept, "--time", "1h", cwd="/"))
+        small = self.folder / "regs/deeper/small.repro"
         small.parent.mkdir()
-        self.seedbed(0, "shrink", kept, "--out", small, folder=earlier)
+        self.seedbed(0, "shrink", kept, "--out", small, cwd=earlier)
         kept.unlink()
-        self.assertFalse(self.regress(1, folder=earlier)["changed"])
+        self.assertFalse(self.regress(1, cwd=earlier)["changed"])
 
     def test_a_reproducer_that_is_copied_to_another_depth_finds_its_programs(self):
         found = self.keep("bank.textproto")
-        deeper = self.project / "regs/a/b"
+        deeper = self.folder / "regs/a/b"
         deeper.mkdir(parents=True)
         shutil.copy(found, self.place)
         found.rename(deeper / found.name)
-        self.assertFalse(self.regress(1, folder="/")["changed"])
+        self.assertFalse(self.regress(1, cwd="/")["changed"])
         self.assertIn("the same run", self.seedbed(1, "replay", self.place / found.name))
 
     def test_directories_checkers_and_templates_move_with_the_project(self):
@@ -136,7 +139,7 @@ class Places(ProjectTest):
         self.write("app/serve.sh", "exec sleep 1000")
         for name, status in (("anytime_idle", 0), ("finally_check", 3)):
             self.write(f"tests/main/{name}", f"#!/bin/sh\nexit {status}\n")
-            (self.project / "tests/main" / name).chmod(0o755)
+            (self.folder / "tests/main" / name).chmod(0o755)
         self.write(
             "scenarios/all.textproto",
             """protocol: "servers" test_template: "../tests"
@@ -147,21 +150,22 @@ class Places(ProjectTest):
         )
         name = self.keep("scenarios/all.textproto").name
         shutil.rmtree(self.move_project())
-        self.seedbed(1, "replay", self.project / "regs" / name, folder="/")
-        self.assertRegex(self.regress(1, folder="/")["what"], "^is back: violation finally_check")
+        self.seedbed(1, "replay", self.folder / "regs" / name, cwd="/")
+        self.assertRegex(self.regress(1, cwd="/")["what"], "^is back: violation finally_check")
         self.edit("tests/main/finally_check", "exit 3", "exit 0")
-        self.regress(0, folder="/")
+        self.regress(0, cwd="/")
 
     def test_a_reproducer_of_an_earlier_release_works_from_its_folder_and_from_others(self):
-        shutil.copy(RELEASED / "kv.repro", self.project / "regs")
-        for folder in (self.project, "/"):
-            self.assertRegex(self.regress(1, folder=folder)["what"], "^is back: .* Linearizable")
+        shutil.copy(RELEASED / "kv.repro", self.folder / "regs")
+        for folder in (self.folder, "/"):
+            self.assertRegex(self.regress(1, cwd=folder)["what"], "^is back: .* Linearizable")
         self.edit("kv.textproto", "/data/log", "/data/log sync")
         self.assertIn("kv.textproto has changed", self.regress(1)["remark"])
         self.edit("server.py", "if sync:", "if True:")
-        self.regress(0, folder="/")
+        self.regress(0, cwd="/")
 
 
+@full
 class NoPass(ProjectTest):
     def setUp(self):
         super().setUp()
@@ -215,6 +219,7 @@ def node_scenario(program, servers, fault, judge):
                                   duration_ms {{ min: 300 max: 600 }} }} }}"""
 
 
+@full
 class Bugs(ProjectTest):
     """Each kept test is shrunk, so that it has no fault or operation to spare."""
 
@@ -228,7 +233,7 @@ class Bugs(ProjectTest):
         row = self.regress(1, "--record", "again")
         self.assertRegex(row["what"], f"^is back: violation {check}")
         self.assertTrue(row["changed"])
-        replayed = json.loads(self.seedbed(1, "replay", row["reproducer"], "--json"))
+        replayed = self.seedbed(1, "replay", row["reproducer"], "--json")
         self.assertEqual(replayed["trace_hash"], replayed["recorded"]["trace_hash"])
         return row
 
@@ -239,6 +244,7 @@ class Bugs(ProjectTest):
         dose = "at_disk_operation_percent: 100 max_disk_operation: 25"
         self.survives_fix_and_notices_return(kv_scenario("in_place", dose), "ProgramRuns")
 
+    @slow
     def test_a_retry_that_counts_twice(self):
         row = self.survives_fix_and_notices_return(BANK, "each deposit counts once")
         self.assertGreater(row["nearby_runs"], 0, "the recorded schedule alone misses it")
@@ -249,10 +255,7 @@ class Bugs(ProjectTest):
         scenario = node_scenario("ids.py", 1, "crash", checker)
         self.survives_fix_and_notices_return(scenario, "ids differ")
 
+    @slow
     def test_a_write_that_is_acknowledged_in_a_partition(self):
         scenario = node_scenario("replicas.py", 2, "partition", 'history { model: "register" }')
         self.survives_fix_and_notices_return(scenario, "Linearizable")
-
-
-if __name__ == "__main__":
-    unittest.main()

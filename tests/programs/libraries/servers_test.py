@@ -1,22 +1,17 @@
-"""Each library as a client of a real server, and the mistakes that the libraries refuse.
-
-    SEEDBED=build/release/bin/seedbed python3 tests/programs/libraries/servers_test.py [SUITE]
-"""
+"""Each library as a client of a real server, and the mistakes that the libraries refuse."""
 
 import json
 import os
 import pathlib
 import shutil
-import subprocess
 import tempfile
 import textwrap
 import unittest
 import zlib
 
 import clients
+from harness import ROOT, SEEDBED, Folder, full, quick, require_supervisor, run, slow
 
-SEEDBED = os.path.abspath(os.environ["SEEDBED"])
-ROOT = pathlib.Path(__file__).resolve().parents[3]
 SERVERS = 'protocol: "servers"\n'
 MAELSTROM = 'protocol: "maelstrom"\n'
 IDLE = 'role { name: "kv" command: "sleep 1000" }\n'
@@ -35,6 +30,7 @@ class Project(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls):
+        require_supervisor()
         cls.folder = pathlib.Path(cls.enterClassContext(tempfile.TemporaryDirectory())).resolve()
         for file in cls.library:
             shutil.copy(ROOT / "nodes" / file, cls.folder)
@@ -43,22 +39,17 @@ class Project(unittest.TestCase):
 
     @classmethod
     def write(cls, name, text):
-        (cls.folder / name).parent.mkdir(exist_ok=True)
-        (cls.folder / name).write_text(textwrap.dedent(text))
+        Folder(cls.folder).write(name, text)
 
     @classmethod
     def shell(cls, line):
-        return subprocess.run(line, shell=True, cwd=cls.folder, env=ENVIRONMENT, text=True,
-                              capture_output=True, stdin=subprocess.DEVNULL, check=False)
+        return run(None, "/bin/sh", "-c", line, cwd=cls.folder, env=ENVIRONMENT)
 
     def seedbed(self, verb, scenario, flags):
         self.write("s.textproto", scenario)
         if KEEP_INPUT in scenario:
             flags += " --set options.supervision.shared_path=input.json"
-        ran = self.shell(f"'{SEEDBED}' {verb} s.textproto {flags}")
-        if "need the supervisor" in ran.stderr:
-            self.skipTest(ran.stderr.strip())
-        return ran
+        return self.shell(f"'{SEEDBED}' {verb} s.textproto {flags}")
 
     def verdict(self, scenario, expected, *reasons):
         """Runs the scenario, and returns its log."""
@@ -191,16 +182,23 @@ class Language:
                 self.verdict(self.alone(mode), "violation", "seedbed: ", message)
 
 
+@full
 class Python(Language, Project):
     library, file, source = ["python/seedbed.py"], "src/client.py", clients.PYTHON
     command = "env PYTHONPATH=. /usr/bin/python3 -B -S src/client.py"
 
+    @quick
+    def test_a_server_records_without_run_and_a_finding_has_its_place(self):
+        super().test_a_server_records_without_run_and_a_finding_has_its_place()
 
+
+@full
 class Go(Language, Project):
     probe, library, file, source = "go version", ["go/seedbed.go"], "src/client.go", clients.GO
     build, command = "mv seedbed.go src && go build -o client src/*.go", "./client"
 
 
+@full
 class JavaScript(Language, Project):
     probe, library = "node --version", ["javascript/seedbed.js"]
     file, source, command = "src/client.js", clients.JAVASCRIPT, "node src/client.js"
@@ -225,12 +223,14 @@ class JavaScript(Language, Project):
                 self.verdict(scenario, "violation", "seedbed: a b/node.js:2: ", message)
 
 
+@full
 class Java(Language, Project):
     probe, library = "javac --version", ["java/Node.java"]
     file, source, build = "src/Main.java", clients.JAVA, "javac -d . Node.java src/Main.java"
     command = "java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData -cp . Main"
 
 
+@full
 class Rust(Language, Project):
     probe, library = "touch node.rs && cargo fetch", ["rust/seedbed.rs", "rust/Cargo.toml"]
     file, source, command = "src/client.rs", clients.RUST, "./client"
@@ -239,12 +239,14 @@ class Rust(Language, Project):
     mistakes = {"rpc": "no messages between nodes", "on": "no messages"}  # a kind has its own type
 
 
+@full
 class Cpp(Language, Project):
     probe, library, file, source = "c++ --version", ["cpp/seedbed.h"], "src/client.cc", clients.CPP
     build = 'c++ -std=c++20 -Wall -Wextra -Werror -o client "$PWD/src/client.cc"'
     command = "./client"
 
 
+@slow
 class PythonStyles(Project):
     """What only the Python library has: checkers, asyncio, `with`, and seedbed_client."""
 
@@ -380,7 +382,3 @@ class PythonStyles(Project):
         shutil.copy(ROOT / "tests/released/files-3b3874d2/seedbed.py", self.folder / "old")
         for folder in ("new", "old"):
             self.verdict(self.CLIENT.replace("main.py", f"{folder}/main.py"), "pass")
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -1,17 +1,9 @@
-"""The loader's defaults through the command line, and those that earlier reproducers keep.
+"""The loader's defaults through the command line."""
 
-    SEEDBED=build/release/bin/seedbed python3 tests/programs/loader/loader_test.py [SUITE]
-"""
 
-import pathlib
-import sys
-import unittest
+from compose_harness import ComposeTest
+from harness import FOUND, PASS, slow
 
-sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1] / "compose"))
-
-from compose_test import FOUND, PASS, Case
-
-HUNT = ("--workers=1", "--twice=0")
 SLEEPERS = """
     services:
       a: {image: example, command: sleep 100000, restart: always}
@@ -55,7 +47,7 @@ UNSYNCED_FIRST_START = """
     """
 
 
-class Settings(Case):
+class Settings(ComposeTest):
     def test_a_bound_in_a_setting_keeps_the_power_on(self):
         self.write("compose.yaml", SLEEPERS)
 
@@ -81,23 +73,13 @@ class Settings(Case):
                      "--sweep=options.kit.workload=set,queue")
 
 
-class Disks(Case):
-    def test_a_compose_file_without_http_gets_ext4_and_an_earlier_reproducer_does_not(self):
-        self.write("compose.yaml", UNSYNCED_FOLDER + "    supervision: {rules: THIRD}\n")
-        self.seedbed(FOUND, "test", "compose.yaml", "--seed=2", "--reproducers=kept", *HUNT)
+@slow
+class Disks(ComposeTest):
+    def test_a_compose_file_without_http_gets_ext4(self):
         self.write("compose.yaml", UNSYNCED_FOLDER)
         self.seedbed(PASS, "run", "compose.yaml", "--seed=2")
-        report = self.seedbed(FOUND, "regress", "kept")
-        self.assertIn("is back", report)
-        self.assertNotIn("has changed", report)
-        report = self.seedbed(FOUND, "test", "compose.yaml", "--reproducers=kept", *HUNT)
-        self.assertIn("a kept reproducer still fails", report)
 
     def test_a_first_start_is_protected_beside_a_service_without_a_health_check(self):
         self.write("compose.yaml", UNSYNCED_FIRST_START)
         self.run_project(PASS)
         self.run_project(FOUND, "--set=options.data.durable_first_start=false")
-
-
-if __name__ == "__main__":
-    unittest.main()

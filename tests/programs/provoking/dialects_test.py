@@ -1,7 +1,4 @@
-"""Correct services that speak HTTP in their own ways, counts, and refused writes.
-
-    SEEDBED=build/release/bin/seedbed python3 tests/programs/provoking/dialects_test.py [SUITE]
-"""
+"""Correct services that speak HTTP in their own ways, counts, and refused writes."""
 
 import http.client
 import io
@@ -10,10 +7,15 @@ import pathlib
 import re
 import shutil
 import subprocess
+import sys
 import types
 import unittest
 
-from http_test import FOUND, INCONCLUSIVE, PASS, PYTHON, REFUSED, Case
+from compose_harness import ComposeTest
+from harness import FOUND, INCONCLUSIVE, PASS, PYTHON, REFUSED, ROOT, full, slow
+
+sys.path.insert(1, str(ROOT / "nodes/python/http_kit"))
+
 from seedbed_http_client import Reply
 
 NOTES = {"service": "api:8000", "model": "multiset", "write": 'POST /notes {"text": "{value}"}',
@@ -22,7 +24,7 @@ STOCK = {"service": "api:8000", "model": "counter", "write": 'POST /take {"amoun
          "read": "GET /stock -> $.taken", "idempotent": False}
 
 
-class Declared(Case):
+class Declared(ComposeTest):
     def declare(self, program, argument, http):
         shutil.copy(pathlib.Path(__file__).with_name(program), self.folder)
         self.write("compose.yaml", json.dumps({
@@ -49,6 +51,7 @@ class Links(unittest.TestCase):
             self.assertEqual(Reply("GET /", response).link("next"), target, header)
 
 
+@full
 class Dialects(Declared):
     def test_each_is_understood(self):
         login = {"login": "POST /login"}
@@ -91,6 +94,7 @@ class Dialects(Declared):
                 self.assertRegex(self.run_project(INCONCLUSIVE), "mistake of the test.*" + shown)
 
 
+@slow
 class Counts(Declared):
     def test_the_trial_learns_the_direction_and_the_unit(self):
         for member in "left", "euros":
@@ -111,13 +115,8 @@ class Counts(Declared):
                 self.assertRegex(traffic, f'"{member}": {number}[,}}]')
                 self.assertNotRegex(traffic, r"-> client")
 
-    def test_earlier_rules_report_only_the_change_of_a_count(self):
-        self.declare("stock.py", "plain", STOCK | {"read": "GET /stock -> $.left"})
-        self.assertNotIn("The reply had", self.details("--set", "options.supervision.rules=THIRD"))
-
-    def details(self, *words):
-        return " ".join(self.seedbed(FOUND, "run", "compose.yaml", "--seed", "1", "--once",
-                                     "--details", *words).split())
+    def details(self):
+        return self.one_line(FOUND, "run", "compose.yaml", "--seed", "1", "--once", "--details")
 
     def test_a_refused_write_has_failed(self):
         self.declare("stock.py", "limit", STOCK)
@@ -126,12 +125,7 @@ class Counts(Declared):
     def test_a_refused_write_must_have_no_effect_unless_its_status_is_declared_unknown(self):
         self.declare("stock.py", "refused", STOCK)
         self.assertIn("Linearizable", self.run_project(FOUND))
-        self.run_project(PASS, "--set", "options.supervision.rules=THIRD")
         self.declare("stock.py", "refused", STOCK | {"unknown_status": 422})
         self.assert_passes()
         self.declare("stock.py", "refused", STOCK | {"unknown_status": 500})
         self.run_project(REFUSED)
-
-
-if __name__ == "__main__":
-    unittest.main()

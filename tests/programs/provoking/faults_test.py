@@ -1,14 +1,10 @@
-"""The default faults, aimed power cuts, and what a pass says about the bugs that had no chance.
-
-    SEEDBED=build/release/bin/seedbed python3 tests/programs/provoking/faults_test.py [SUITE]
-"""
+"""The default faults, aimed power cuts, and what a pass says about the bugs that had no chance."""
 
 import json
-import unittest
 
-from http_test import FOUND, ONE_CRASH, PASS, PYTHON, Service
+from harness import FOUND, INCOMPLETE, PASS, PYTHON, full, slow
+from http_test import ONE_CRASH, Service
 
-INCOMPLETE = 7
 # Each client asks a random server, and each server greets the other.
 ECHO = """
     import socket, sys
@@ -54,6 +50,7 @@ class Echoes(Service):
                             "0", "--fail-fast", "--json", *words)
 
 
+@slow
 class DefaultFaults(Echoes):
     def test_three_seeds_have_a_power_cut_lost_replies_and_a_partition(self):
         for fields in {"defaults": "faults"}, {"faults": {"defaults": True}}:
@@ -62,26 +59,25 @@ class DefaultFaults(Echoes):
             for fault in "power_loss", "lost_reply", "partition":
                 self.assertGreater(fired[fault], 0, fault)
 
-    def test_the_power_fails_under_a_stopped_server_except_under_released_rules(self):
+    def test_the_power_fails_under_a_stopped_server(self):
         for fault in "kill", "pause":
             self.describe(faults={"begin_ms": 500, "end_ms": 3000,
                                   "long_outage": {"fault": fault, "duration_ms": 2499},
                                   "dose": [{"fault": "power_loss", "odds_percent": 100}]})
             self.assertEqual(self.hunt(PASS, "--seeds", "2")["faults"]["power_loss"], 2)
-        released = self.hunt(PASS, "--seeds", "2", "--set", "options.supervision.rules=SECOND")
-        self.assertEqual(released["faults"].get("power_loss", 0), 0)
 
+    @full
     def test_some_partitions_last_minutes_while_both_sides_are_asked(self):
         self.describe(nodes=2, faults={"defaults": True})
         [evidence] = self.hunt(PASS, "--seeds", "20")["evidence"]
         self.assertGreater(evidence["longest_partition_ms"], 60000)
 
-    def test_a_connection_ends_within_a_reply_except_under_released_rules(self):
+    def test_a_connection_ends_within_a_reply(self):
         self.describe(words="1 whole", faults={"defaults": True})
         self.assertRegex(self.hunt(FOUND, "--seeds", "5")["failures"][0]["message"], "1448|2896")
-        self.hunt(PASS, "--seeds", "5", "--set", "options.supervision.rules=SECOND")
 
 
+@slow
 class Situations(Echoes):
     def test_a_pass_names_the_bugs_that_had_no_chance(self):
         self.describe()
@@ -100,12 +96,13 @@ class Situations(Echoes):
                          "unnoticed_rollback")
 
 
+@full
 class AimedCuts(Service):
     def test_the_first_trial_hits_the_only_early_answer(self):
         self.declare("early_answer", idempotent=False, more={"limits": {"look_again_ms": 0}})
         self.hunt(PASS, "--seeds", "1")
         self.hunt(FOUND, "--explorer", "auto", "--seeds", "1", "--record", "found")
-        report = " ".join(self.seedbed(FOUND, "replay", *self.folder.glob("found/*.repro")).split())
+        report = self.one_line(FOUND, "replay", *self.folder.glob("found/*.repro"))
         self.assertRegex(report, r"of /data/log; .* answered c\d at .* before an fsync of the file")
         self.assertIn("the same run", report)
 
@@ -121,6 +118,7 @@ class AimedCuts(Service):
         self.assertGreater(result["faults"]["lost_write"], 3)
 
 
+@slow
 class Traffic(Echoes):
     def test_each_pipelined_request_has_its_own_reply(self):
         self.describe(history={"model": "register"}, workload={"operations": 1})
@@ -146,7 +144,3 @@ class Traffic(Echoes):
         report = self.seedbed(FOUND, "run", "s.json", "--seed", "1", "--details")
         self.assertNotIn("no reply", report)
         self.assertRegex(report.partition("Traffic")[2], r"(?s)GET a.*first.*second", report)
-
-
-if __name__ == "__main__":
-    unittest.main()

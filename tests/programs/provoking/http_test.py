@@ -1,7 +1,4 @@
-"""Declared HTTP operations.
-
-    SEEDBED=build/release/bin/seedbed python3 tests/programs/provoking/http_test.py [SUITE]
-"""
+"""Declared HTTP operations."""
 
 import contextlib
 import json
@@ -12,19 +9,19 @@ import sys
 import unittest
 from urllib.parse import parse_qsl, unquote
 
-sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1] / "compose"))
+from compose_harness import ComposeTest
+from harness import FOUND, INCONCLUSIVE, PASS, PYTHON, REFUSED, full, quick, slow
+
 sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[3] / "nodes/python/http_kit"))
 
-from compose_test import FOUND, INCONCLUSIVE, PASS, REFUSED, Case
 from seedbed_http_request import Mistake, Request, json_path
 
-PYTHON = "/usr/bin/python3 -S"
 WRITE = 'POST /{key} {"request": "{uuid}", "value": {value}}'
 READS = {"set": "GET /{key} -> $.items[*].value", "register": "GET /{key} -> $.items[0].value"}
 ONE_CRASH = {"end_ms": 4000, "dose": {"fault": "crash", "odds_percent": 100, "duration_ms": 200}}
 
 
-class Service(Case):
+class Service(ComposeTest):
     def declare(self, switches="", more=None, replicas=1, **fields):
         shutil.copy(pathlib.Path(__file__).with_name("notes.py"), self.folder)
         http = {"service": "Notes:8000", "model": "multiset", "write": WRITE, "idempotent": True,
@@ -82,7 +79,9 @@ class Notation(unittest.TestCase):
         self.assertGreater(paths, 500)
 
 
+@slow
 class Mistakes(Service):
+    @quick
     def test_a_malformed_declaration_is_refused_with_its_line(self):
         for fields, message in (({"idempotent": None}, "say `idempotent: true`"),
                                 ({"service": "Notes"}, "and the port"), ({"model": "bag"}, "bag"),
@@ -108,7 +107,9 @@ class Mistakes(Service):
         self.assertIn("a second session does not see", self.run_project(INCONCLUSIVE))
 
 
+@full
 class Bugs(Service):
+    @quick
     def test_a_repeated_write_counts_twice(self):
         self.declare("no_unique_key")
         self.assertRegex(self.run_project(FOUND), "is there (twice|[0-9] times)")
@@ -132,6 +133,7 @@ class Bugs(Service):
                 self.assertIn("Eventual", self.run_project(FOUND))
 
 
+@full
 class Features(Service):
     def test_a_correct_service_passes_the_default_faults_and_the_controls(self):
         self.declare(model="counter", more={"faults": {}})
@@ -179,7 +181,3 @@ class Features(Service):
         self.assert_passes()
         self.declare("pages")
         self.assertIn("is lost", self.run_project(FOUND, "--set", "limits.look_again_ms=0"))
-
-
-if __name__ == "__main__":
-    unittest.main()

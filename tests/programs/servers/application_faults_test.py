@@ -1,20 +1,13 @@
-"""Aimed doses and the faults of applications, through the command line.
-
-    SEEDBED=build/release/bin/seedbed python3 tests/programs/servers/application_faults_test.py
-"""
+"""Aimed doses and the faults of applications, through the command line."""
 
 import json
-import os
 import pathlib
 import re
-import subprocess
-import tempfile
 import textwrap
-import unittest
 
-SEEDBED = os.path.abspath(os.environ["SEEDBED"])
+from harness import FOUND, INCONCLUSIVE, PASS, REFUSED, SeedbedTest, full, quick, slow
+
 SCENARIOS = pathlib.Path(__file__).resolve().parents[3] / "scenarios"
-PASS, FOUND, INCONCLUSIVE, REFUSED = 0, 1, 2, 4
 IDLE = """
     services:
       api: {command: sleep 999, scale: 3}
@@ -44,30 +37,15 @@ CUSTOMER = """
     """
 
 
-class Case(unittest.TestCase):
-    def setUp(self):
-        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory())).resolve()
-
-    def write(self, name, text):
-        (self.folder / name).write_text(textwrap.dedent(text))
-
+class Case(SeedbedTest):
     def project(self, services, *doses, faults="begin_ms: 1000, end_ms: 4000", more=""):
         listed = ", ".join(f"{{odds_percent: 100, {dose}}}" for dose in doses)
         self.write("compose.yaml", textwrap.dedent(services) +
                    f"x-seedbed:\n  faults: {{{faults}, dose: [{listed}]}}\n  {more}\n")
 
-    def seedbed(self, code, *words):
-        ran = subprocess.run([SEEDBED, *words], cwd=self.folder, text=True, capture_output=True,
-                             stdin=subprocess.DEVNULL, check=False)
-        if "need the supervisor" in ran.stderr:
-            self.skipTest("the supervisor cannot run here")
-        self.assertEqual(ran.returncode, code, ran.stdout + ran.stderr)
-        self.log = ran.stderr
-        return " ".join(ran.stdout.split())
-
     def run_project(self, code, *words):
-        return self.seedbed(code, "run", "compose.yaml", "--seed", "1",
-                            "--set", "options.show_stderr=true", *words)
+        return self.one_line(code, "run", "compose.yaml", "--seed", "1",
+                             "--set", "options.show_stderr=true", *words)
 
     def struck(self, fault):
         return re.findall(rf"== +{fault} begins: ([^,\n]*)", self.log)
@@ -75,16 +53,15 @@ class Case(unittest.TestCase):
     def time_of(self, text):
         return float(re.search(rf"^ *([\d.]+) .*{re.escape(text)}", self.log, re.MULTILINE)[1])
 
-    def assert_in_order(self, *texts):
-        rest = re.sub(" +", " ", self.log)
-        for text in texts:
-            self.assertIn(text, rest, self.log)
-            rest = rest.split(text, 1)[1]
+    def assert_in_order(self, *texts, within=None):
+        super().assert_in_order(*texts, within=re.sub(" +", " ", within or self.log))
 
 
+@slow
 class Aim(Case):
     """The roles are api (n1 to n3), cache (n4) and db (n5, n6)."""
 
+    @quick
     def test_a_dose_strikes_only_its_role_and_the_links_to_its_peer(self):
         self.project(IDLE, "fault: pause, role: db, slots: 12, duration_ms: 1",
                      "fault: partition, role: api, peer: db, slots: 12",
@@ -137,8 +114,8 @@ class Aim(Case):
         calm = "run", str(SCENARIOS / "raft/calm.textproto"), "--seed", "1", "--json", "--set"
         self.seedbed(REFUSED, *calm, "faults.dose[graceful_stop].slots=1")
         self.assertIn("needs 'protocol: \"servers\"'", self.log)
-        result = self.seedbed(PASS, *calm, "faults.dose[kill].leader=true",
-                              "--set", "faults.dose[kill].odds_percent=100")
+        result = self.one_line(PASS, *calm, "faults.dose[kill].leader=true",
+                               "--set", "faults.dose[kill].odds_percent=100")
         self.assertEqual(json.loads(result)["faults"]["kill"], 1)
 
     def test_faults_follow_the_leader(self):
@@ -176,11 +153,12 @@ class LostReply(Case):
         self.shop(99)
         self.run_project(FOUND, "--record", "twice.repro")
         self.assert_in_order("charged 1", "lost_reply ends", "after ConnectionResetError")
-        self.assertIn("charged twice", self.seedbed(FOUND, "replay", "twice.repro"))
+        self.assertIn("charged twice", self.one_line(FOUND, "replay", "twice.repro"))
         self.run_project(INCONCLUSIVE, "--set", "faults.dose[0].magnitude=0")  # nothing judges it
         self.assertNotIn("charged 2", self.log)
 
 
+@slow
 class Stops(Case):
     def stop(self, trap, keys, *words, end_ms=9000):
         self.write("app.sh", f"trap '{trap}' USR1 TERM; echo serves\n"
@@ -190,6 +168,7 @@ class Stops(Case):
                      faults=f"begin_ms: 1000, end_ms: {end_ms}")
         self.run_project(PASS, *words)
 
+    @quick
     def test_a_server_gets_its_signal_and_time_to_drain(self):
         self.stop("sleep 0.4; echo drained; exit 3", "stop_signal: SIGUSR1, restart: always",
                   end_ms=60000)
@@ -233,6 +212,7 @@ class Stops(Case):
                 self.assertRegex(self.log, r"stop_signal: .* no signal|compose\.yaml:4\b.* no dur")
 
 
+@slow
 class Commands(Case):
     SERVICES = """
         services:
@@ -245,11 +225,12 @@ class Commands(Case):
         self.project(self.SERVICES, f'fault: command, role: db, command: "{command}"',
                      more="limits: {settle_ms: 1500}")
         self.assertIn("by n2", self.run_project(FOUND, "--record", "broken.repro"))
-        self.assertIn("by n2", self.seedbed(FOUND, "replay", "broken.repro"))
+        self.assertIn("by n2", self.one_line(FOUND, "replay", "broken.repro"))
         self.seedbed(PASS, "shrink", "broken.repro", "--out", "small.repro", "--workers", "1",
                      "--time", "1h")
-        self.assertIn(">/data/broken", self.seedbed(PASS, "explain", "small.repro", "--time", "1h"))
+        self.assertIn(">/data/broken", self.one_line(PASS, "explain small.repro --time 1h"))
 
+    @quick
     def test_a_command_that_fails_or_hangs_is_reported(self):
         self.project(self.SERVICES, "fault: command, command: test -e /data/nothing")
         self.assertIn("`test -e /data/nothing` exited with status 1", self.run_project(PASS))
@@ -273,18 +254,15 @@ class Setup(Case):
                 self.assertEqual(self.time_of("kill begins") < 3, during == "true")
 
 
+@full
 class Example(Case):
     def test_each_fault_fires_in_the_scenario_that_shows_it(self):
         faults = "lost_reply", "graceful_stop", "rolling_restart", "command"
         certain = [f"--set=faults.dose[{fault}].odds_percent=100" for fault in faults]
-        result = self.seedbed(PASS, "run", str(SCENARIOS / "servers/example_operations.textproto"),
-                              "--seed", "1", "--json", *certain)
+        result = self.one_line(PASS, "run", str(SCENARIOS / "servers/example_operations.textproto"),
+                               "--seed", "1", "--json", *certain)
         for fault in faults:
             self.assertGreater(json.loads(result)["faults"][fault], 0, fault)
-        result = self.seedbed(PASS, "run", str(SCENARIOS / "servers/example_http.textproto"),
-                              "--seed", "1", "--json")
+        result = self.one_line(PASS, "run", str(SCENARIOS / "servers/example_http.textproto"),
+                               "--seed", "1", "--json")
         self.assertGreater(json.loads(result)["faults"]["http_error"], 0)
-
-
-if __name__ == "__main__":
-    unittest.main()

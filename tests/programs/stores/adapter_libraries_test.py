@@ -1,7 +1,4 @@
-"""The three libraries for adapters speak the same lines: docs/reference/server_kit.md.
-
-    python3 tests/programs/stores/adapter_libraries_test.py [SUITE]
-"""
+"""The three libraries for adapters speak the same lines: docs/reference/server_kit.md."""
 
 import os
 import shutil
@@ -10,6 +7,8 @@ import sys
 import tempfile
 import unittest
 from pathlib import Path
+
+from harness import full
 
 NODES = Path(__file__).resolve().parents[3] / "nodes"
 # Each adapter answers with its arguments, so that their order and types show.
@@ -122,17 +121,15 @@ class Python(Case):
                       f"{sys.executable} adapter.py")
 
 
+@full
 class Go(Case):
     def test_passes_arguments_and_answers(self):
         self.converse("go/server/adapter/seedbed_server.go", "adapter.go", GO,
                       "go build -o adapter *.go && ./adapter")
 
 
+@full
 class Java(Case):
     def test_passes_arguments_and_answers(self):
         self.converse("java/server/SeedbedServer.java", "Adapter.java", JAVA,
                       "javac *.java && java Adapter")
-
-
-if __name__ == "__main__":
-    unittest.main()

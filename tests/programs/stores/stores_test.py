@@ -1,25 +1,18 @@
 """The kit for embedded stores: docs/guide/embedded_stores.md.
 
-    SEEDBED=build/release/bin/seedbed python3 tests/programs/stores/stores_test.py [SUITE]
-
 With SEEDBED_FULL=1, the correct stores get more seeds.
 """
 
 import itertools
-import json
-import os
 import random
 import re
 import runpy
 import shutil
-import subprocess
-import tempfile
 import unittest
-from pathlib import Path
 
-ROOT = Path(__file__).resolve().parents[3]
-SEEDBED = os.path.abspath(os.environ["SEEDBED"])
-SCALE = 20 if os.environ.get("SEEDBED_FULL") == "1" else 1
+from harness import IS_FULL_SUITE, ROOT, SeedbedTest, full, require, slow
+
+SCALE = 20 if IS_FULL_SUITE else 1
 DURABLE = "acknowledged commits survive"
 SMALL_VALUES = ("--set", "workload.max_value_bytes=2000")
 
@@ -44,22 +37,10 @@ class Judge(unittest.TestCase):
                 self.assertEqual(not objection, found in states)
 
 
-class Case(unittest.TestCase):
-    def setUp(self):
-        self.folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
-
-    def execute(self, *words):
-        ran = subprocess.run(words, cwd=self.folder, capture_output=True, text=True,
-                             stdin=subprocess.DEVNULL, check=False)
-        if "need the supervisor" in ran.stderr:
-            self.skipTest(ran.stderr.strip())
-        return ran
-
+class Case(SeedbedTest):
     def hunt(self, seeds, *words, scenario="servers/store"):
-        ran = self.execute(SEEDBED, "hunt", scenario, "--seeds", str(seeds), "--fail-fast",
-                           "--workers", "1", "--twice", "0", "--store", "none", "--json", *words)
-        self.assertTrue(ran.stdout.startswith("{"), ran.stderr)
-        return json.loads(ran.stdout)
+        return self.json_of("hunt", scenario, "--seeds", str(seeds), "--fail-fast",
+                            "--workers", "1", "--twice", "0", "--store", "none", *words)
 
     def log_store(self, bug=""):
         for file in "tests/programs/stores/log_store.py", "nodes/python/store/seedbed_store.py":
@@ -77,13 +58,16 @@ class Case(unittest.TestCase):
         self.assertEqual((result["failures"], result["verdicts"]["pass"]), ([], seeds * SCALE))
 
 
+@full
 class PlantedBugs(Case):
     def test_the_correct_store_passes_even_with_torn_sectors(self):
         self.expect_pass(6, *self.log_store(), "--set", "options.data.torn_sectors=true")
 
+    @slow
     def test_a_missing_sync(self):
         self.expect_finding(self.log_store("no_sync"), DURABLE)
 
+    @slow
     def test_a_commit_of_several_records(self):
         self.expect_finding(self.log_store("splits"), "commits are atomic", "a commit has set")
 
@@ -102,19 +86,22 @@ class PlantedBugs(Case):
     def test_an_abort_after_a_disk_error(self):
         self.expect_finding(self.log_store("aborts"), "ProgramRuns", "panicked")
 
+    @slow
     def test_stale_reads(self):
         only_puts_and_gets = ("--set", "workload.omitted_operations=0xee")
         self.expect_finding((*self.log_store("stale_reads"), *only_puts_and_gets), "reads return")
 
+    @slow
     def test_a_listing_with_deleted_keys(self):
         self.expect_finding(self.log_store("lists_deleted_keys"), "lists exactly its keys")
 
     def test_crash_points_find_a_missing_sync(self):
-        ran = self.execute(SEEDBED, "hunt", "servers/store", "--crash-points", "--fail-fast",
-                           "--seeds", "5", *self.log_store("no_sync"))
+        ran = self.start("hunt", "servers/store", "--crash-points", "--fail-fast",
+                         "--seeds", "5", *self.log_store("no_sync"))
         self.assertIn(DURABLE, " ".join(ran.stdout.split()))
 
 
+@slow
 class Mistakes(Case):
     def test_the_report_names_the_mistake(self):
         for mistake, message in (("returns_text", "get() must return bytes, not str"),
@@ -133,20 +120,20 @@ class Mistakes(Case):
         self.assertIn("/tmp/log", str(self.hunt(1, *self.log_store("outside_data"))["missing"]))
 
     def test_an_adapter_that_is_started_by_hand_says_how_to_run_it(self):
-        self.assertIn("seedbed hunt", self.execute(*self.log_store()[1].split()).stderr)
+        self.assertIn("seedbed hunt", self.call(*self.log_store()[1].split(), code=None).stderr)
 
 
+@full
 class Templates(Case):
     def try_template(self, language, source, build, command):
-        if not shutil.which(build[0]):
-            self.skipTest(f"{build[0]} is not installed")
-        advice = self.execute(SEEDBED, "init", "--template", "store", "--lang", language)
+        require(build[0])
+        advice = self.start("init", "--template", "store", "--lang", language)
         self.assertIn("seedbed hunt servers/store", advice.stdout, advice.stderr)
-        self.assertEqual(self.execute(*build).returncode, 0)
+        self.call(*build)
         self.expect_finding(("--command", command, *SMALL_VALUES), DURABLE)
         file, true = self.folder / source, "True" if language == "python" else "true"
         file.write_text(re.sub(r"[Ff]alse(?=.* the bug)", true, file.read_text()))
-        self.assertEqual(self.execute(*build).returncode, 0)
+        self.call(*build)
         self.expect_pass(3, "--command", command, *SMALL_VALUES)
 
     def test_python(self):
@@ -160,6 +147,7 @@ class Templates(Case):
                           "target/debug/adapter")
 
 
+@full
 class Sqlite(Case):
     def test_it_passes_with_a_rollback_journal(self):
         # The host's SQLite may have the race in its write-ahead log that the benchmark hunts.
@@ -170,7 +158,3 @@ class Sqlite(Case):
         result = self.hunt(50, "--set", "setting[journal_mode].value=OFF",
                            scenario="servers/sqlite_everything")
         self.assertEqual(result["verdicts"]["violation"], 1)
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -1,17 +1,12 @@
-"""What a seed draws for programs reaches them, is reported, can be fixed, and shrinks.
-
-    SEEDBED=build/release/bin/seedbed PYTHONPATH=tests/programs/gaps \
-        python3 tests/programs/varied/varied_test.py
-"""
+"""What a seed draws for programs reaches them, is reported, can be fixed, and shrinks."""
 
 import collections
 import json
 import random
-import subprocess
-import unittest
 
 import gaps_test
-from gaps_test import ALWAYS, FOUND, PASS, PYTHON, REFUSED
+from gaps_test import ALWAYS
+from harness import FOUND, PASS, PYTHON, REFUSED, full, quick, slow
 
 SERVER = 'protocol: "servers" role { name: "kv" command: "sleep 1000" }\n'
 SHORT = "faults { end_ms: 2000 } limits { progress_ms: 4000 settle_ms: 0 }\n"
@@ -54,6 +49,7 @@ class Case(gaps_test.Case):
         self.assertIn(message, " ".join(self.log.split()))
 
 
+@full
 class Workloads(Case):
     def test_seeds_draw_every_dimension_within_the_written_bounds(self):
         writer = 'role { name: "writer" client: true count: 1 command: "sh turns.sh" }'
@@ -68,6 +64,7 @@ class Workloads(Case):
         self.assertLessEqual({"0", str(2 << 20)}, seen["workload.max_value_bytes"])
         self.assertGreater(len(seen["workload.omitted_operations"]), 15)
 
+    @quick
     def test_an_assignment_or_a_draw_of_the_scenario_takes_precedence(self):
         own = 'draw { field: "workload.operations" value: "7" }'
         self.scenario("sh turns.sh cat /proc/seedbed/node.json", "workload { vary: true }" + own)
@@ -158,6 +155,7 @@ class Workloads(Case):
         self.assert_refused("s.textproto:5")
 
 
+@slow
 class Settings(Case):
     FEW = "workload { operations: 1 final_operations: 1 }"
 
@@ -214,10 +212,5 @@ class Settings(Case):
         for _ in range(80):
             text = "".join(dice.choices(pieces, k=dice.randrange(6)))
             self.scenario("sh turns.sh", self.FEW, f'env: "A={{draw:a|{text}}}"')
-            words = gaps_test.SEEDBED, "run", self.folder / "s.textproto", "--seed", "1"
-            codes.add(subprocess.run(words, capture_output=True, check=False).returncode)
+            codes.add(self.start("run s.textproto --seed 1", errors="replace").returncode)
         self.assertEqual(codes, {PASS, REFUSED})
-
-
-if __name__ == "__main__":
-    unittest.main()
