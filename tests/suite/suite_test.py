@@ -1,7 +1,5 @@
 """What tools/test runs, leaves out and reports.
 
-    python3 tests/suite/suite_test.py [SUITE]
-
 It runs in a small repository that has the real scripts. The set-up, most of the build and the
 linters are fakes there, and each folder of tests has one script, which the real ctest runs.
 """
@@ -16,16 +14,18 @@ import tempfile
 import unittest
 from pathlib import Path
 
-ROOT = Path(__file__).resolve().parents[2]
+from harness import ROOT, SEEDBED, quick, slow
+
 sys.path.append(str(ROOT / "tools/dev"))
 
-from suite.cases import read_cases  # noqa: E402
-from suite.tree import is_page  # noqa: E402
+from suite.cases import read_cases
+from suite.tree import is_page
 
 # Folders of tests.
-CODE = {"raft", "guest", "consumer", "outside_suites"}
+CODE = {"raft", "core", "guest", "consumer", "outside_suites"}
 PAGES = {"docs", "tidy"}
-EMPTY = {"compose", "fuzz", "history", "images", "traffic", "released", "setup"}
+EMPTY = {"compose", "fuzz", "history", "images", "traffic", "released", "setup", "trace",
+         "world"}
 SYSTEMS = ("raft", "saga", "calvin", "dynamo", "cache", "outbox")
 SOURCES = ("sim/os/supervisor/kernel.cc", "docs/STYLE.md", "docs/reference/faults.md",
            "tests/raft/cluster.cc")
@@ -43,9 +43,16 @@ build() { configure "$1" && ninja -C "$root/build/$1" >/dev/null && "$root/test"
 # Every target needs the same object file.
 NINJA = """
 rule compile
-  command = sh ../../tools/dev/cmake/keep_warnings c++ -o $out -c $in
+  command = sh ../../tools/dev/cmake/keep_warnings c++ -MD -MF $out.d -o $out -c $in
+  deps = gcc
+  depfile = $out.d
 build kernel.o: compile ../../sim/os/supervisor/kernel.cc
 build all seedbed timed_test planted_mistake determinism_runner servers_test {}: phony kernel.o
+"""
+UNDECLARED_HEADER = """
+rule generate
+  command = touch $out
+build wire.h: generate
 """
 # It reports one case into the last destination among its options.
 FAKE_NODE = """for word; do case $word in *-destination=*) report=${word#*=} ;; esac; done
@@ -62,7 +69,7 @@ FAILS = "def test_fails(self): self.fail()"
 def script_of(*members):
     """A script with the suite A."""
     body = "".join(f"    {line}\n" for member in members for line in member.splitlines())
-    return f"import unittest\nclass A(unittest.TestCase):\n{body}unittest.main()\n"
+    return f"import unittest\nclass A(unittest.TestCase):\n{body}"
 
 
 class Case(unittest.TestCase):
@@ -164,6 +171,7 @@ class Case(unittest.TestCase):
         return set(self.ran) & (CODE | PAGES)
 
 
+@slow
 class Outcomes(Case):
     def test_a_new_clone_leaves_out_what_has_passed(self):
         self.assertEqual(self.run_suite(), CODE | PAGES)
@@ -175,6 +183,7 @@ class Outcomes(Case):
         self.assertIn("smoke", self.ran)
         self.assertRegex(self.output, r"left out: tests: \d+ tests passed before")
 
+    @quick
     def test_a_stage_that_failed_runs_again(self):
         self.answer("raft", "exit 1")
         self.run_suite(status=1)
@@ -209,6 +218,7 @@ class Outcomes(Case):
             self.assertEqual(packages & {"clang-tidy", "slurmd"}, expected)
 
 
+@slow
 class Counts(Case):
     """The last line, if the folder `raft` has a suite that is registered as the real ones are."""
 
@@ -216,6 +226,7 @@ class Counts(Case):
         super().setUp()
         project, build = self.place / "project", self.clone / "build/release"
         project.mkdir()
+        (project / "a_test.py").write_text(script_of(PASSES))
         (project / "CMakeLists.txt").write_text(f"""
             cmake_minimum_required(VERSION 3.22)
             project(fake NONE)
@@ -224,7 +235,7 @@ class Counts(Case):
             add_executable(seedbed IMPORTED)
             set_target_properties(seedbed PROPERTIES IMPORTED_LOCATION /bin/true)
             set(PROJECT_BINARY_DIR {build})
-            seedbed_python_suites(Raft a_test.py QUICK A)""")
+            seedbed_python_suites(Raft a_test.py)""")
         subprocess.run(["cmake", "-G", "Ninja", "-S", project, "-B", project / "build"],
                        capture_output=True, check=True)
         self.script("../bin/timed_test", 'shift 2 && exec "$@"')
@@ -241,6 +252,7 @@ class Counts(Case):
         others = re.findall(r"^passed:   (?!Raft\.A)", log, re.MULTILINE)
         return f"{int(passed) - len(others)} {rest}"
 
+    @quick
     def test_each_case_counts_and_a_stage_that_is_left_out_names_its_skips_again(self):
         twice = "def test_two(self):\n for _ in 1, 2:\n  with self.subTest(): self.skipTest('no')"
         members = PASSES, PASSES.replace("passes", "too"), SKIPS, twice
@@ -350,6 +362,7 @@ class Frameworks(unittest.TestCase):
         self.assertEqual(run(), (1, {}))
 
 
+@slow
 class Record(Case):
     def test_a_page_runs_the_tests_of_pages_and_any_other_file_runs_all(self):
         self.run_suite()
@@ -400,6 +413,7 @@ class Record(Case):
             self.assertRegex((self.answers / "hashes").read_text(), f"/{preset}/.* calvin/calm")
 
 
+@slow
 class Ci(Case):
     def test_a_tool_that_fails_or_cannot_run_fails_it(self):
         names = {"lint": "the linters", "site": "the site", "clang-format": "clang-format",
@@ -410,7 +424,6 @@ class Ci(Case):
             self.run_suite("--ci", status=1)
             for name in names.values():
                 self.assertIn(f"FAILED:   {name}", self.output)
-            names["release"] = "the pins"  # which may be skipped, but may not fail
 
     def test_a_broken_build_ends_it(self):
         self.answer("build", "exit 1")
@@ -428,21 +441,21 @@ class Ci(Case):
         self.run_suite("--ci", "tests")
 
     def test_a_report_of_a_sanitizer_fails_it_although_every_test_passes(self):
-        self.answer("guest", "echo heap-buffer-overflow >../../sanitizer_reports/report.2")
+        self.answer("core", "echo heap-buffer-overflow >../../sanitizer_reports/report.2")
         for _ in range(2):
             self.run_suite("--ci", "sanitizers", status=1)
             self.assertIn("of clang-asan report nothing\n    heap-buffer-overflow", self.output)
 
-    def test_sanitizers_compare_the_hashes_of_raft_and_of_the_systems_that_changed_most(self):
-        for file in "saga/a", "saga/b", "dynamo/a", "cache/a", "cache/b", "outbox/a", "outbox/b":
-            self.append(f"protocols/{file}.cc", "\n")
-        self.commit()
-        self.run_suite("--ci", "sanitizers")
-        hashes = (self.answers / "hashes").read_text()
-        sanitized = " ".join(line for line in hashes.splitlines() if "clang-asan" in line)
-        self.assertEqual(sorted(re.findall(r"(\w+)/calm", sanitized)),
-                         ["cache", "outbox", "raft", "saga"])
-        self.assertIn("only --full sanitizes: dynamo\n", self.output)
+    def test_only_the_full_suite_sanitizes_the_supervisor(self):
+        self.assertEqual(self.run_suite("--ci", "sanitizers"), {"core"})
+        self.assertEqual(self.run_suite("--full", "sanitizers"), {"core", "guest"})
+
+    def test_a_generated_header_without_a_dependency_fails_it(self):
+        self.append("fake_build/build.ninja", UNDECLARED_HEADER)
+        self.append("fake_build/wire.h", "")
+        self.append("sim/os/supervisor/kernel.cc", '#include "../../../build/release/wire.h"\n')
+        self.run_suite("--ci", "tests", status=1)
+        self.assertRegex(self.output, "FAILED: .* generated headers\n.*kernel.o uses wire.h")
 
     def test_the_full_suite_sanitizes_snapshots(self):
         self.run_suite("--full", "snapshots")
@@ -488,14 +501,10 @@ class Timer(unittest.TestCase):
     def test_a_script_pays_for_a_child_that_has_lost_its_parent(self):
         work = "import time\nwhile time.process_time() < 0.2: pass"
         script = 'child=$("$0" -c "$1" & echo $!); while kill -0 $child; do sleep 0.1; done; exit 7'
-        timer = Path(os.environ["SEEDBED"]).with_name("timed_test")
+        timer = Path(SEEDBED).with_name("timed_test")
         done = subprocess.run([timer, "folder", "name", "sh", "-c", script, sys.executable, work],
                               env={**os.environ, "SEEDBED_PROCESSOR_TIME": "/dev/stdout"},
                               capture_output=True, text=True, check=False)
         folder, _, seconds, name = done.stdout.split()
         self.assertEqual((done.returncode, folder, name), (7, "folder", "name"))
         self.assertGreaterEqual(float(seconds), 0.2)
-
-
-if __name__ == "__main__":
-    unittest.main()

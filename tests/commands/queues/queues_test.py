@@ -27,6 +27,11 @@ class Rules(Case):
         self.assertEqual(self.result_of(f"{QUEUE} --set limits.progress_ms=10000", FOUND)["check"],
                          "Progress")
 
+    def test_a_reproducer_of_an_earlier_release_keeps_its_deadline(self):
+        self.result_of(f"{QUEUE} --record r")
+        self.edit("r", "follow_queues: true", "")
+        self.assertEqual(self.result_of("replay r", FOUND)["check"], "Progress")
+
     def test_a_client_that_is_overtaken_again_and_again_starves(self):
         run = self.result_of("run two_phase_commit/hot_keys --seed 1 "
                              "--mutant two_phase_commit.local-timestamps", FOUND)

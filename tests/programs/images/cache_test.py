@@ -95,15 +95,6 @@ class Cache(WithEngine):
         self.run_other_image()
         self.assertIn("may be out of date", self.start("run", "compose.yaml", code=PASS).stderr)
 
-    def test_an_archive_of_an_earlier_release_is_taken_over(self):
-        self.run_other_image()
-        old = self.cache / f"fetched-{hashlib.sha256(b'shop').hexdigest()}"
-        self.write(old / "image.tar", (self.folder / "image").read_bytes())
-        old.chmod(0o777)
-        for _ in range(2):
-            self.assertEqual(self.printed("compose.yaml"), ["other"])
-            self.assertFalse(old.exists())
-
     def test_what_another_command_uses_is_kept_until_it_ends(self):
         self.variables["SEEDBED_IMAGE_CACHE_MIB"] = "0"
         layer = tar(entry("lines", "a line\n" * 20_000))  # the command waits until they are read

@@ -203,11 +203,6 @@ class Runs(Case):
         self.write_image(base(), Cmd=["sh", "-c", "exit 4"])
         report = self.start("replay", reproducer).stdout
         self.assertIn("the images of these roles differ: app", report)
-        # Release 0.4.0 had a comment in place of the manifest.
-        text = reproducer.read_text().split("\nmanifest {")[0]
-        reproducer.write_text(f"{text}\n# The hashes of the programs\n# image {old} app\n")
-        report = self.start("replay", reproducer).stdout
-        self.assertIn(f"its digest was {old}, and is {new}", report)
 
     def test_a_bundle_needs_no_image(self):
         self.write_image(base(), Cmd=["sh", "-c", "ls /bin >&2; sleep 1; exit 3"])

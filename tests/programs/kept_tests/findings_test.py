@@ -8,7 +8,7 @@ from harness import FOUND, INCOMPLETE, PASS, REFUSED, ROOT, SeedbedTest, full, s
 
 # The code that words how a run of programs has ended.
 WORDING = (
-    "sim/check/compat/stored_sentence.cc sim/os/process/child.cc sim/os/process/memory_limit.cc "
+    "sim/run/stored/stored_sentence.cc sim/os/process/child.cc sim/os/process/memory_limit.cc "
     "sim/os/process/usage_clock.cc sim/os/supervisor/deadlock.h "
     "sim/os/supervisor/resource_limits.cc "
     "sim/programs/checks/assertions.cc sim/programs/checks/program_runs.cc "

@@ -205,8 +205,5 @@ class Suites(Case):
         self.edit("coin/coin_test.go", "< 2", "> 2")
         self.assertEqual(self.judged(0)["what"], "stays fixed")
         (file,) = (self.folder / KEPT).iterdir()
-        # Release 0.5.0 did not store the command.
-        file.write_text(re.sub(r"(?s)  build \{.*?\}\n", "", file.read_text()))
-        self.assertEqual(self.judged(0)["what"], "stays fixed")
         self.edit("coin/coin_test.go", "TestCoin", "TestDie")
         self.assertIn("no longer has the test TestCoin", self.judged(4)["what"])

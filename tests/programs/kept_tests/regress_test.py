@@ -159,8 +159,6 @@ class Places(ProjectTest):
         shutil.copy(RELEASED / "kv.repro", self.folder / "regs")
         for folder in (self.folder, "/"):
             self.assertRegex(self.regress(1, cwd=folder)["what"], "^is back: .* Linearizable")
-        self.edit("kv.textproto", "/data/log", "/data/log sync")
-        self.assertIn("kv.textproto has changed", self.regress(1)["remark"])
         self.edit("server.py", "if sync:", "if True:")
         self.regress(0, cwd="/")
 

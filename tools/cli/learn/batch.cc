@@ -220,7 +220,7 @@ class Batch {
   fs::path folder_of(size_t index) const { return scratch_.path() / fmt::format("{:06}", index); }
 
   void start(size_t index) {
-    const auto grade_entry = [&] {
+    const auto serialized_grade = [&] {
       become_child();
       // C++ over Env prints to the streams of its worker.
       const int nowhere = open("/dev/null", O_RDWR | O_CLOEXEC);
@@ -233,7 +233,7 @@ class Batch {
         return grade_with(Grade::ERROR, error.what()).SerializeAsString();
       }
     };
-    workers_.try_emplace(index, sending_result_of(grade_entry));
+    workers_.try_emplace(index, sending_result_of(serialized_grade));
   }
 
   // The entries whose workers have sent their grade, or have ended.

@@ -45,6 +45,7 @@ struct RegressRow : KeptResult {
   std::string recorded{};  // the file that --record has written
   std::chrono::milliseconds time{};
   bool is_renewed = false;
+  bool has_failed_renewal = false;     // only the renewed reproducer has the failure of `result`
   std::vector<std::string> renewal{};  // what --renew has changed, or why it has not
 };
 
@@ -96,10 +97,10 @@ std::string command_for(const RegressRow& row, const Context& context) {
   const std::string file = shell_word(from_current_folder(row.file));
   if (!row.recorded.empty()) return fmt::format("{} replay {}", program, shell_word(row.recorded));
   if (result.nearby_runs == 0 && !result.scenario_changed && !row.is_unusable &&
-      !row.has_other_programs && !row.has_other_defaults)
+      !row.has_other_programs && !row.has_other_defaults && !row.has_failed_renewal)
     return fmt::format("{} replay {}", program, file);
   const bool is_far = row.nearby > RegressionOptions().nearby;
-  return fmt::format("{} regress {}{}{}", program, file,
+  return fmt::format("{} regress {}{}{}{}", program, file, row.has_failed_renewal ? " --renew" : "",
                      is_far ? fmt::format(" --nearby {}", row.nearby) : "",
                      result.failing ? " --record .seedbed/findings" : "");
 }
@@ -227,23 +228,24 @@ void record_failing_run(const fs::path& folder, RegressRow& row) {
   if (row.result.failing) row.recorded = Cycle::keep(*row.result.failing, path);
 }
 
-// The row then has the result of the renewed file. If that is not ok, file and result stay.
+// The row then has the result of the renewed reproducer, unless that has shown nothing either.
 void renew_file(Cycle& cycle, const StoredReproducer& stored, RegressRow& row) try {
   if (!row.result.needs_renewal) {
     if (!row.result.ok) row.renewal = {"not renewed, because a renewal would not mend this"};
     return;
   }
   Renewal renewal = renew(cycle, stored, {.nearby = row.nearby});
-  if (!renewal.kept.result.ok) {
-    row.renewal = {"not renewed, because in its present form it " +
-                   std::string(renewal.kept.result.inconclusive ? "shows nothing: " : "") +
-                   renewal.kept.result.what};
+  if (!renewal.kept.result.ok && !renewal.kept.result.failing) {
+    row.renewal = {"not renewed, because the result would still be: " + renewal.kept.result.what};
     return;
   }
   static_cast<KeptResult&>(row) = std::move(renewal.kept);
-  row.is_renewed = true;
+  row.is_renewed = row.result.ok;
+  row.has_failed_renewal = !row.is_renewed;
   row.renewal = std::move(renewal.changes);
-  row.renewal.insert(row.renewal.begin(), "renewed: commit the file again");
+  row.renewal.insert(row.renewal.begin(),
+                     row.is_renewed ? "renewed: commit the file again"
+                                    : "not renewed, because it fails in its present form");
 } catch (const ConfigError& error) {
   row.renewal = {std::string("not renewed: ") + error.what()};
 }
