@@ -98,7 +98,7 @@ std::vector<Documented> commands_of_3b3874d2() {
       {"seedbed replay crdt.repro", 1, {"VIOLATION", "\n  OrderedOnce: "}},
       {"seedbed check command.seedtrace", 1, {"VIOLATION", "\n  UniqueIds: "}},
       {"seedbed replay command.seedtrace", 1, {"VIOLATION", same}},
-      {"seedbed replay command.repro", 1, {"", "not private\nVIOLATION", "\n  UniqueIds: "}},
+      {"seedbed replay command.repro", 1, {"VIOLATION", "\n  UniqueIds: "}},
       {"seedbed regress .",
        1,
        {"", "ok      calvin.repro", "ok      crdt.repro", "FAILED  command.repro  is back"}},
@@ -183,7 +183,8 @@ TEST(FilesOfbda2e7a5, AreJudgedAsTheirReadmeSays) {
   for (const Documented& then : commands) expect_as_documented(then, kFilesBda2e7a5);
 }
 
-// The rows of the README by their folder. The last had the exit status 5, by a fault of that release.
+// The rows of the README by their folder. The last had the exit status 5, by a fault of that
+// release.
 std::vector<std::pair<std::string, Documented>> commands_of_9763bd3c() {
   return {
       {"exec", {"cc -g -pthread -o counter counter.c", 0, {""}}},
@@ -272,7 +273,9 @@ TEST(FilesOf1b806b82, AreJudgedAsTheirReadmeSays) {
 void expect_every_field(const fs::path& files, const std::string& command, const char* stored) {
   const auto now = nlohmann::json::parse(tell(files, command + " 2>/dev/null").output);
   const auto then = nlohmann::json::parse(read(files / stored)).flatten();
+  static const Regex kItemOfList(R"(/\d+$)");  // another run may have fewer
   for (const auto& field : then.items()) {
+    if (kItemOfList.search(field.key())) continue;
     EXPECT_TRUE(now.contains(nlohmann::json::json_pointer(field.key()))) << field.key();
   }
 }
@@ -314,6 +317,9 @@ TEST(FilesOf097c50d8, AreJudgedAsTheirReadmeSays) {
   expect_all_rows_among(commands_of_097c50d8(), kFiles097c50d8);
   for (auto [folder, then] : commands_of_097c50d8()) {
     if (folder.starts_with("suite_")) continue;
+    // A present default hides this bug: see upgrade_test.py.
+    if (folder == "containers" && then.command == "seedbed regress .")
+      then = {then.command, 2, {"", "still fails with the recorded one"}};
     if (folder == "exec") then.command = "cc -g -pthread -o counter counter.c && " + then.command;
     expect_as_documented(then, kFiles097c50d8 / folder);
   }

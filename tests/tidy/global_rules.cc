@@ -16,6 +16,8 @@ struct AllowedGlobal {
 };
 
 constexpr AllowedGlobal kAllowedGlobals[] = {
+    {"sim/os/image/fetch.cc", "obstacles", "a cache of why container engines cannot be used"},
+    {"sim/os/image/image.cc", "loaded", "a cache of images"},
     {"sim/os/process/child.cc", "children",
      "a cache of started programs, for one view of the host"},
     {"sim/os/process/child.cc", "host_key", "names that view"},

@@ -9,8 +9,8 @@
 
 namespace seedbed::tidy {
 
-// The mutable globals and statics that a file of sim/os/process, sim/os/supervisor, sim/programs or sim/driver
-// defines. The message of each finding is the variable's name.
+// The mutable globals and statics that a file of sim/os, sim/programs or
+// sim/driver defines. The message of each finding is the variable's name.
 Findings mutable_globals(const SourceFile& file);
 
 // Finds those that the list lacks, and the rows of the list that name none.

@@ -5,7 +5,8 @@
 namespace seedbed::tidy {
 namespace {
 
-std::vector<Layer> layers_of_sim() {
+// The kernel, and what stands on it alone.
+std::vector<Layer> layers_of_core_and_os() {
   return {
       // core knows neither messages nor the world. It makes fibers and guards the process, so it
       // speaks to the system and to the sanitizers.
@@ -42,6 +43,11 @@ std::vector<Layer> layers_of_sim() {
        {"sim/core/", "sim/os/process/", "sim/os/secrets/", "sim/os/supervisor/"},
        {"fmt/", "google/protobuf/", "nlohmann/", "sys/", "archive.h", "archive_entry.h", "fcntl.h",
         "sodium.h", "unistd.h"}},
+  };
+}
+
+std::vector<Layer> layers_of_sim() {
+  return {
       {"sim/world/", {"sim/core/"}, {"fmt/", "google/protobuf/"}},
       {"sim/trace/", {"sim/core/"}, {"fmt/", "google/protobuf/", "zstd.h"}},
       {"sim/fault/", {"sim/core/", "sim/world/"}, {"fmt/", "google/protobuf/"}},
@@ -156,7 +162,7 @@ std::vector<Layer> layers_over_runs() {
        {"sim/core/", "sim/os/process/", "sim/os/secrets/", "sim/os/supervisor/", "sim/os/image/",
         "sim/history/formats/", "sim/run/", "sim/programs/plan/", "sim/programs/compose/",
         "sim/programs/requests/", "sim/programs/runners/", "sim/explore/", "sim/report/",
-        "sim/trace/frame.h"},
+        "sim/trace/frame.h", "sim/programs/supervision.pb.h"},
        {"boost/uuid/", "fmt/", "google/protobuf/", "nlohmann/", "sys/", "fcntl.h", "unistd.h"}},
   };
 }
@@ -234,6 +240,7 @@ std::vector<Layer> layers_above_sim() {
 const std::vector<Layer>& layers() {
   static const std::vector<Layer> kLayers = [] {
     std::vector<Layer> all = layers_of_projects();  // the first row that matches a file counts
+    for (Layer& layer : layers_of_core_and_os()) all.push_back(std::move(layer));
     for (Layer& layer : layers_of_sim()) all.push_back(std::move(layer));
     for (Layer& layer : layers_over_runs()) all.push_back(std::move(layer));
     for (const Layer& layer : layers_above_sim()) all.push_back(layer);

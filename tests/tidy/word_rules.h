@@ -39,8 +39,8 @@ Findings check_packed_evidence(const SourceFile& file);
 // Only sim/run/plan/subject.cc, and the protocols that set them, name the kind of a protocol.
 Findings check_kinds_of_protocols(const SourceFile& file);
 
-// Only sim/os/process/native starts a program outside of a simulation. Each caller of that folder, and
-// of the classes that wrap it, needs an exception that says why the user's files are safe.
+// Only sim/os/process/native starts a program outside of a simulation. Each caller of that folder,
+// and of the classes that wrap it, needs an exception that says why the user's files are safe.
 Findings check_native_starts(const SourceFile& file);
 
 // Commands write the user's files only through OutputFile.

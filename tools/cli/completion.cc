@@ -158,8 +158,7 @@ Words values_of(const std::string& option, const Words& typed, const Context& co
   if (option == "--lang") return project_languages(context);
   if (option == "--template") return {"application", "protocol", "server", "store", "skill"};
   if (option == "--explorer")
-    return {"uniform",      "dense",  "pct",       "pos", "branch",
-            "crash-points", "mutate", "functions", "auto"};
+    return {"uniform", "dense", "pct", "crash-points", "mutate", "functions", "auto"};
   if (option == "--measure") return metric_kinds();
   if (option == "--format") return column("formats", "format", context);
   if (option == "--to") {

@@ -1,5 +1,5 @@
-// Runs a function of sim/programs/requests/search/search.h in a worker process, which this process can end
-// in the middle of a trial. The worker waits for permission before each trial.
+// Runs a function of sim/programs/requests/search/search.h in a worker process, which this process
+// can end in the middle of a trial. The worker waits for permission before each trial.
 //
 //   const SearchJob job{.scenario = reduced, .search = examples::search, .on_finding = keep};
 //   if (!watch_search(job, context).failure.empty()) ...

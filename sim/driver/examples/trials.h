@@ -1,5 +1,5 @@
-// What the commands do with example requests (sim/programs/requests). The declarations need no schema of
-// programs, so a lean program can have stand-ins for them (tools/cli/lean).
+// What the commands do with example requests (sim/programs/requests). The declarations need no
+// schema of programs, so a lean program can have stand-ins for them (tools/cli/lean).
 //
 //   if (has_examples(scenario)) search = search_examples(scenario, {.seed = 1}, context);
 //   if (has_trial(reproducer.scenario)) shrunk = shrink_requests(reproducer, options, context);

@@ -44,6 +44,7 @@ class KeptJudgement {
                                   : ScenarioEdit::kNone;
     const bool may_be_hidden = result_.scenario_changed && edit != ScenarioEdit::kEdited;
     kept_.has_other_defaults = result_.scenario_changed && edit == ScenarioEdit::kNone;
+    kept_.may_have_other_defaults = edit == ScenarioEdit::kUnknown;
     result_.scenario_changed &= !kept_.has_other_defaults;
 
     std::optional<RegressionResult> in_recorded;

@@ -24,6 +24,7 @@ struct KeptResult {
   bool programs_changed = false;    // as far as is known
   bool has_other_programs = false;  // than a replay of the file would run
   bool has_other_defaults = false;  // so the scenario differs, although the user has not changed it
+  bool may_have_other_defaults = false;  // it differs, and nothing shows who has changed it
   // Another revision has recorded it, and its runs do not show whether its bug is fixed.
   bool is_undecided_after_upgrade = false;
   std::string remark = {};                    // on its scenario

@@ -1,5 +1,5 @@
-// Fits a kept reproducer to the present code, after an upgrade or an edit has left it unable to show
-// whether its bug is fixed. This is `regress --renew`.
+// Fits a kept reproducer to the present code, after an upgrade or an edit has left it unable to
+// show whether its bug is fixed. This is `regress --renew`.
 //
 //   if (kept.result.needs_renewal) renewal = renew(cycle, stored, options);
 #pragma once
@@ -16,8 +16,8 @@ struct Renewal {
   std::vector<std::string> changes;  // a sentence for each part that was replaced or dropped
 };
 
-// Takes the present scenario and requests, keeps what still matches, and judges the result. Replaces
-// the file only if that is ok. Blocks and forks. Throws ConfigError and OutputError.
+// Takes the present scenario and requests, keeps what still matches, and judges the result.
+// Replaces the file only if that is ok. Blocks and forks. Throws ConfigError and OutputError.
 Renewal renew(Cycle& cycle, const StoredReproducer& stored, const KeptOptions& options);
 
 }  // namespace seedbed

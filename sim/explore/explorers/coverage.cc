@@ -5,19 +5,14 @@
 #include <utility>
 
 #include "sim/core/arena/arena.h"
-#include "sim/run/plan/phases.h"
 
 namespace seedbed {
 namespace {
 
 // Beyond this, new features are ignored, so that a long hunt keeps a bounded table.
 constexpr size_t kMaxFeatures = size_t{1} << 17;
-// Moments keep their trials alive, which takes about 10 kB for each.
-constexpr size_t kMaxMoments = 20'000;
 // A step is rare if fewer than one in this many steps are like it.
 constexpr uint64_t kRareOneIn = 1000;
-// The rarest of this many random features is chosen.
-constexpr int kCandidates = 8;
 
 }  // namespace
 
@@ -38,17 +33,11 @@ Coverage::Feature& Coverage::hit(uint64_t key) {
   const uint32_t index = known != nullptr ? *known : add_feature(key);
   Feature& feature = features_[index];
   if (feature.hits_in_run++ == 0) touched_.push_back(index);
-  // The last hit whose number is a power of two: it is neither always early nor always late.
-  if (std::has_single_bit(feature.hits_in_run)) {
-    feature.time_in_run = now_;
-    feature.step_in_run = step_;
-  }
   return feature;
 }
 
 void Coverage::on_step(const TraceEvent& event, const NodeStep& step) {
   now_ = event.time;
-  step_ = step.id;
   Feature& single = hit(step.id);
   if (single.action == 0) {
     single.action = step.action;
@@ -68,7 +57,7 @@ void Coverage::on_near_miss(NodeId /*node*/, uint64_t name_hash, uint64_t distan
   hit(mix(name_hash, distance == 0 ? 1 : 0));
   const RunArena::Outside outside;
   NearMiss& closest = closest_in_run_[name_hash];
-  if (distance < closest.distance) closest = {distance, {.time = now_, .step = step_}};
+  if (distance < closest.distance) closest = {distance, {.time = now_}};
 }
 
 void Coverage::hit_counts(const Tally& tally) {
@@ -78,7 +67,6 @@ void Coverage::hit_counts(const Tally& tally) {
 }
 
 Harvest Coverage::end_run(const std::shared_ptr<const Trial>& trial, const RunResult& result) {
-  step_ = 0;  // counts have no moment
   hit_counts(result.probes);
   hit_counts(result.faults);
   Harvest harvest;
@@ -88,13 +76,6 @@ Harvest Coverage::end_run(const std::shared_ptr<const Trial>& trial, const RunRe
     harvest.gain += std::log1p(static_cast<double>(added) / static_cast<double>(1 + feature.hits));
     feature.hits += added;
     if (++feature.runs <= 3) harvest.rare_features.push_back(feature.key);
-    if (trial == nullptr || feature.step_in_run == 0) continue;
-    if (feature.time_in_run >= kStart + faults_end(trial->trunk->scenario.data)) continue;
-    if (feature.moment.trial == nullptr) {
-      if (placed_.size() == kMaxMoments) continue;
-      placed_.push_back(index);
-    }
-    feature.moment = {.trial = trial, .time = feature.time_in_run, .step = feature.step_in_run};
   }
   for (auto& [name, miss] : closest_in_run_) {
     if (trial == nullptr) break;
@@ -106,18 +87,6 @@ Harvest Coverage::end_run(const std::shared_ptr<const Trial>& trial, const RunRe
   touched_.clear();
   rare_action_ = 0;
   return harvest;
-}
-
-const Moment* Coverage::choose_rare_moment(TrialDice& dice) {
-  if (placed_.empty()) return nullptr;
-  const auto use_of = [](const Feature& feature) { return feature.runs + feature.choices; };
-  Feature* best = &features_[dice.one_of(placed_)];
-  for (int i = 1; i < kCandidates; ++i) {
-    Feature& other = features_[dice.one_of(placed_)];
-    if (use_of(other) < use_of(*best)) best = &other;
-  }
-  ++best->choices;
-  return &best->moment;
 }
 
 const Moment* Coverage::choose_closest_moment(TrialDice& dice) const {

@@ -27,7 +27,6 @@ namespace seedbed {
 struct Moment {
   std::shared_ptr<const Trial> trial;
   Time time{};
-  uint64_t step = 0;  // its id
 };
 
 // What a run has added to the coverage.
@@ -48,8 +47,6 @@ class Coverage final : public StepWatcher, public Asides {
   // moments to continue from.
   Harvest end_run(const std::shared_ptr<const Trial>& trial, const RunResult& result);
 
-  // A moment at which a run reached a rare feature that was seldom chosen. Null if there is none.
-  const Moment* choose_rare_moment(TrialDice& dice);
   // The moment at which a run came closest in one of the near misses. Null if there is none.
   const Moment* choose_closest_moment(TrialDice& dice) const;
 
@@ -68,11 +65,7 @@ class Coverage final : public StepWatcher, public Asides {
     bool leads = false;
     uint64_t hits = 0;  // in the runs that have ended
     uint32_t runs = 0;
-    uint32_t choices = 0;  // by choose_rare_moment()
     uint32_t hits_in_run = 0;
-    Time time_in_run{};  // of one of those hits
-    uint64_t step_in_run = 0;
-    Moment moment = {};
   };
   struct NearMiss {
     uint64_t distance = UINT64_MAX;
@@ -88,13 +81,11 @@ class Coverage final : public StepWatcher, public Asides {
   FlatTable<uint32_t> index_;                    // into features_, by key
   std::vector<uint32_t> touched_;                // the features of the current run
   std::vector<uint32_t> steps_;                  // the features that are single steps
-  std::vector<uint32_t> placed_;                 // the features that have a moment
   std::map<uint64_t, NearMiss> closest_;         // by name
   std::map<uint64_t, NearMiss> closest_in_run_;  // by name
   uint64_t step_hits_ = 0;
   // Of the current run: the last step, and the last rare one.
   Time now_{};
-  uint64_t step_ = 0;
   uint64_t rare_action_ = 0;
   NodeId rare_node_{};
 };

@@ -28,14 +28,19 @@ enum class Strategy : uint8_t {
   kUniform,      // each seed draws its own faults
   kDense,        // the same, with several times as many faults
   kPct,          // a priority for each link, disk and process, with a few change points
-  kPos,          // a priority for each message, disk operation and wake-up
-  kBranch,       // continues from the moments at which runs reached something new
+  kPos,          // only in stored hunts
+  kBranch,       // the short trials of shared_start.h
   kCrashPoints,  // a crash at each step of a short run
   kMutate,       // changes the faults of the runs that came closest
   kAuto,         // see time_shares.h and, for real servers, shared_start.h
   kFunctions,    // real servers pause or die as a thread enters a function
 };
 inline constexpr size_t kStrategies = 9;
+
+// False for those that only name trials, and are no explorer of their own.
+constexpr bool can_be_chosen(Strategy strategy) {
+  return strategy != Strategy::kPos && strategy != Strategy::kBranch;
+}
 
 // "uniform", "dense", "pct", "pos", "branch", "crash-points", "mutate", "auto", "functions".
 std::string_view to_string(Strategy strategy);

@@ -14,8 +14,6 @@ namespace {
 
 // A longer chain of branches costs more to replay than it is likely to show.
 constexpr size_t kMaxBranches = 24;
-// This many trials share the cost of replaying a run up to a moment.
-constexpr int kTriesOfAMoment = 8;
 constexpr uint64_t kWholeRunsPercent = 25;
 // The parent of a mutation is the best of a few of the latest runs.
 constexpr size_t kMinParents = 8;
@@ -75,14 +73,12 @@ Trial reduced(Scenario resolved, uint64_t seed, TrialDice& dice) {
 }  // namespace
 
 Trial Planner::plan(Strategy strategy, uint64_t seed) {
-  CHECK(strategy != Strategy::kAuto);
+  CHECK(strategy != Strategy::kAuto && can_be_chosen(strategy));
   TrialDice dice(seed);
   Trial trial;
   switch (strategy) {
     case Strategy::kDense: trial = dense(dice); break;
-    case Strategy::kPct: trial = prioritised(run::Branch::PCT, dice); break;
-    case Strategy::kPos: trial = prioritised(run::Branch::POS, dice); break;
-    case Strategy::kBranch: trial = from_rare_moment(dice); break;
+    case Strategy::kPct: trial = prioritised(dice); break;
     case Strategy::kCrashPoints: trial = at_crash_point(dice); break;
     case Strategy::kMutate: trial = mutated(dice); break;
     default: break;  // a uniform trial is its seed
@@ -127,13 +123,12 @@ Trial Planner::new_trunk(TrialDice& dice) const {
   return reduced(resolve(scenario_, seed), seed, dice);
 }
 
-// PCT changes the priorities at a few points of the run (Burckhardt et al., ASPLOS 2010). POS
-// draws one for each event (Yuan et al., CAV 2018).
-Trial Planner::prioritised(run::Branch::Priorities priorities, TrialDice& dice) const {
+// PCT changes the priorities at a few points of the run (Burckhardt et al., ASPLOS 2010).
+Trial Planner::prioritised(TrialDice& dice) const {
   Trial trial = new_trunk(dice);
   const Time end = end_of_faults(*trial.trunk);
   std::vector<Time> changes;
-  for (size_t i = priorities == run::Branch::PCT ? dice.index(4) : 0; i > 0; --i)
+  for (size_t i = dice.index(4); i > 0; --i)
     changes.push_back(kStart + Duration(dice.between(0, nanoseconds(end))));
   std::sort(changes.begin(), changes.end());
   trial.branches = {fresh_branch(trial.trunk->scenario, kStart, trial.trunk->seed)};
@@ -142,7 +137,7 @@ Trial Planner::prioritised(run::Branch::Priorities priorities, TrialDice& dice) 
     branch.set_from(duration_in_words(change - kStart));
     branch.set_seed(dice.short_seed());
   }
-  for (run::Branch& branch : trial.branches) branch.set_priorities(priorities);
+  for (run::Branch& branch : trial.branches) branch.set_priorities(run::Branch::PCT);
   // A thread switch changes the priority of the thread that it preempts, so there should be few.
   run::Focus& threads = *trial.branches.front().mutable_draws()->add_focus();
   threads.set_site("thread.switch");
@@ -155,29 +150,11 @@ Trial Planner::prioritised(run::Branch::Priorities priorities, TrialDice& dice) 
 Trial Planner::new_short_run(TrialDice& dice) const {
   Trial trial = new_trunk(dice);
   trial.branches = {branch_at(kStart, Tactics(trial.trunk->scenario, coverage_, dice).draw())};
-  if (dice.percent(40)) {
+  if (dice.percent(40)) {  // POS draws a priority for each event (Yuan et al., CAV 2018)
     trial.branches.front().set_seed(trial.trunk->seed);
     trial.branches.front().set_priorities(dice.one_of({run::Branch::PCT, run::Branch::POS}));
   }
   draw_end(trial, end_of_faults(*trial.trunk), dice);
-  return trial;
-}
-
-Trial Planner::from_rare_moment(TrialDice& dice) {
-  if (tries_left_ == 0) {
-    const Moment* chosen = coverage_.choose_rare_moment(dice);
-    if (chosen == nullptr) return new_short_run(dice);
-    moment_ = *chosen;
-    tries_left_ = kTriesOfAMoment;
-  }
-  // A hunt that only branches still needs other configurations and beginnings.
-  if (--tries_left_ == 0 && dice.percent(50)) return new_short_run(dice);
-  const Trial& parent = *moment_.trial;
-  Tactics tactics(parent.trunk->scenario, coverage_, dice);
-  run::FaultDraws draws = dice.percent(50) ? tactics.mutate(last_draws(parent)) : tactics.draw();
-  if (dice.percent(60)) tactics.strike_at(moment_.step, draws);
-  Trial trial = continuation(parent, moment_.time, std::move(draws));
-  draw_end(trial, moment_.time + dice.one_of<Duration>({500ms, 1s, 2s}), dice);
   return trial;
 }
 

@@ -32,8 +32,7 @@ class Planner {
   };
 
   Trial dense(TrialDice& dice);
-  Trial prioritised(run::Branch::Priorities priorities, TrialDice& dice) const;
-  Trial from_rare_moment(TrialDice& dice);
+  Trial prioritised(TrialDice& dice) const;
   Trial at_crash_point(TrialDice& dice);
   Trial mutated(TrialDice& dice) const;
   Trial child_of(const Trial& parent, TrialDice& dice) const;
@@ -48,9 +47,7 @@ class Planner {
   uint64_t dense_trials_ = 0;
   CrashPointQueue crash_points_;
   bool is_surveying_ = false;
-  std::deque<Parent> parents_;  // the latest short runs, the oldest first
-  Moment moment_;               // from which trials are branching
-  int tries_left_ = 0;
+  std::deque<Parent> parents_;   // the latest short runs, the oldest first
   std::deque<Moment> asserted_;  // the ends of the latest runs that broke an assertion
   bool has_broken_a_check_ = false;
 };

@@ -84,16 +84,6 @@ run::FaultDraws Tactics::mutate(run::FaultDraws parent) {
   return parent;
 }
 
-void Tactics::strike_at(uint64_t step, run::FaultDraws& draws) {
-  if (doses_.empty()) return;
-  run::FaultRule& rule = *draws.add_rule();
-  rule = draw_rule_without_steps();
-  rule.mutable_dose()->set_slots(1);
-  rule.mutable_dose()->set_odds_percent(100);
-  rule.add_step(step);
-  if (dice_.percent(50)) rule.clear_max_delay_steps();
-}
-
 // All doses, or a swarm of them: without the others, one kind of fault has the run to itself.
 void Tactics::draw_doses(run::FaultDraws& draws) {
   draws.clear_dose();

@@ -23,8 +23,6 @@ class Tactics {
   run::FaultDraws draw();
   // `parent` with one or two of its parts added, removed or drawn again, and with a new seed.
   run::FaultDraws mutate(run::FaultDraws parent);
-  // Adds a rule that fires once, at the next step with this id.
-  void strike_at(uint64_t step, run::FaultDraws& draws);
 
  private:
   void draw_doses(run::FaultDraws& draws);

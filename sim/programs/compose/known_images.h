@@ -20,8 +20,9 @@ Words sql_client_of(const Service& service);
 // image has in /usr/local/bin, and not a file of the user's.
 bool runs_program_of_image(const Service& service, const std::string& word, const char* name);
 
-// The files of sim/programs/compose/scripts, by name. Scenarios hold their text, so a change to more than
-// their comments makes `regress` see another scenario in each reproducer with such a database.
+// The files of sim/programs/compose/scripts, by name. Scenarios hold their text, so a change to
+// more than their comments makes `regress` see another scenario in each reproducer with such a
+// database.
 std::map<std::string, std::string> image_scripts();
 
 }  // namespace seedbed::compose_file

@@ -1,6 +1,6 @@
-// Inspector: carries out an Inspection (sim/os/process/inspection.h) in a run with real servers. From
-// its moment on, no fault begins and the other clients stand still. The servers go on, so that the
-// command can ask them.
+// Inspector: carries out an Inspection (sim/os/process/inspection.h) in a run with real servers.
+// From its moment on, no fault begins and the other clients stand still. The servers go on, so that
+// the command can ask them.
 #pragma once
 
 #include <map>

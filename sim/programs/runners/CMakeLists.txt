@@ -1,7 +1,7 @@
 seedbed_library(runners DEPENDS seedbed::core seedbed::child seedbed::guest seedbed::run COLD)
 target_link_libraries(seedbed_runners PRIVATE re2 $<BUILD_INTERFACE:nlohmann_json::nlohmann_json>)
 foreach(kind native simulated)
-  set(folder ${CMAKE_CURRENT_SOURCE_DIR}/plugins/${kind})
+  set(folder ${CMAKE_CURRENT_SOURCE_DIR}/${kind}_plugins)
   file(GLOB files CONFIGURE_DEPENDS LIST_DIRECTORIES false RELATIVE ${folder} ${folder}/*)
   seedbed_text_files(seedbed_runners seedbed::runners ${kind}_plugins ${folder} ${files})
 endforeach()

@@ -1,5 +1,5 @@
 // JUnit through Gradle. Gradle builds natively, and an init script notes how each task of the type
-// Test would start its JVM. See plugins/native/record.gradle.
+// Test would start its JVM. See native_plugins/record.gradle.
 #include "sim/core/check.h"
 #include "sim/programs/runners/junit_calls.h"
 #include "sim/programs/runners/plugins.h"

@@ -1,4 +1,4 @@
-// Jest. Its option --testRunner loads plugins/simulated/seedbed_jest.cjs, and --filter selects the
+// Jest. Its option --testRunner loads simulated_plugins/seedbed_jest.cjs, and --filter selects the
 // files. See "Jest CLI Options" in its documentation.
 #include <fmt/format.h>
 

@@ -1,5 +1,5 @@
 // The tests of JUnit, whichever tool has built them. That tool's plugin has recorded a command of
-// plugins/native/SeedbedSuite.java for each JVM of tests.
+// native_plugins/SeedbedSuite.java for each JVM of tests.
 #pragma once
 
 #include <string>

@@ -1,6 +1,6 @@
 // JUnit through Maven. Maven builds natively, and its plugin Surefire starts a JVM for the tests.
 // JAVA_TOOL_OPTIONS loads an agent into it, which notes the class path, the options and the
-// selected classes. See plugins/native/SeedbedRecorder.java, and the manual of `surefire:test`.
+// selected classes. See native_plugins/SeedbedRecorder.java, and the manual of `surefire:test`.
 #include <fmt/format.h>
 #include <re2/re2.h>
 

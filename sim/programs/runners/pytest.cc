@@ -1,5 +1,5 @@
 // pytest, however it is started. Its arguments stay as they are: the variable PYTEST_PLUGINS loads
-// plugins/simulated/seedbed_pytest.py, which lists the tests and selects among them.
+// simulated_plugins/seedbed_pytest.py, which lists the tests and selects among them.
 #include "sim/os/supervisor/files/record_file.h"
 #include "sim/programs/runners/plugins.h"
 #include "sim/programs/runners/runner_table.h"

@@ -1,4 +1,4 @@
-// Vitest. Its option --reporter loads plugins/simulated/seedbed_vitest.mjs. See "Command Line
+// Vitest. Its option --reporter loads simulated_plugins/seedbed_vitest.mjs. See "Command Line
 // Interface", "Extending Reporters" and "Runner API" in its documentation.
 #include <fmt/format.h>
 

@@ -19,8 +19,8 @@
 namespace seedbed {
 namespace {
 
-constexpr std::array kGuidedStrategies{Strategy::kDense,       Strategy::kPct,
-                                       Strategy::kPos,         Strategy::kBranch,
+constexpr std::array kGuidedStrategies{Strategy::kDense, Strategy::kPct,
+
                                        Strategy::kCrashPoints, Strategy::kMutate};
 
 // The first finding of `check` within that many trials.
@@ -212,7 +212,7 @@ class CoverageOfSteps : public testing::Test {
   TrialDice dice{1};
 };
 
-TEST_F(CoverageOfSteps, ANewStepGainsMoreThanACommonOneAndIsChosenToContinueFrom) {
+TEST_F(CoverageOfSteps, ANewStepGainsMoreThanACommonOne) {
   double common = 0;
   for (int run = 0; run < 50; ++run) {
     step(1, 1s);
@@ -224,9 +224,6 @@ TEST_F(CoverageOfSteps, ANewStepGainsMoreThanACommonOneAndIsChosenToContinueFrom
   const Harvest rare = end_run();
   EXPECT_GT(rare.gain, 10 * common);
   EXPECT_FALSE(rare.rare_features.empty());
-  const Moment* moment = coverage.choose_rare_moment(dice);
-  ASSERT_NE(moment, nullptr);
-  EXPECT_EQ(moment->time, kStart + 2s);
 }
 
 TEST_F(CoverageOfSteps, TheClosestNearMissOfAllRunsIsKept) {

@@ -25,7 +25,7 @@ nlohmann::json first_guided(const nlohmann::json& failures) {
 
 TEST(Guided, TrialsThatShowNothingAreNeitherPassesNorInconclusive) {
   const Shell shell;
-  for (const char* explorer : {"dense", "pct", "pos", "branch", "crash-points", "mutate", "auto"}) {
+  for (const char* explorer : {"dense", "pct", "crash-points", "mutate", "auto"}) {
     const Ran ran = shell.run(kGuided + explorer + " --seeds 40");
     const auto json = ran.json();
     EXPECT_EQ(ran.code, 0) << ran.out;

@@ -108,7 +108,7 @@ TEST(Shards, OfAGuidedHuntBringTheirReproducers) {
 
 TEST(Shards, BadInputIsRefusedWithItsCause) {
   const Shell shell;
-  shell.run(kBuggy + "--seeds 2 --store a; " + kBuggy + "--seeds 2 --explorer pos --store b");
+  shell.run(kBuggy + "--seeds 2 --store a; " + kBuggy + "--seeds 2 --explorer pct --store b");
   shell.write("text", "to be or not to be\n");
   for (const auto& [line, cause] :
        {std::pair{"hunt kv/calm --shard 0/4", "shards count from 1"},

@@ -2,11 +2,12 @@
 """Measures `hunt --explorer auto` beside uniform hunting, for results/mutants.md.
 
     tests/commands/mutants/explorers.py SEEDBED RESULTS.jsonl [--jobs 1] [--only PREFIX] [--print]
-        [--named-only] [--ranges N] [--limit SECONDS]
+        [--named-only] [--ranges N] [--limit SECONDS] [--rivals EXPLORER,... [--every N]]
 
 Hunts each planted bug of reproducers.txt with both explorers, by its named check and by the checks
 of clients. Each measurement is appended to RESULTS.jsonl, and one that is there is not repeated.
-Prints the table and the figures in Markdown.
+Prints the table and the figures in Markdown. --rivals instead hunts every Nth slow bug by its named
+check, with those explorers too.
 """
 
 import argparse
@@ -157,6 +158,15 @@ def print_figures(bugs: list[Bug], results: dict[str, Times], limit: int) -> Non
         print({mutant: round(ratio, 2) for mutant, ratio in ratios.items()})
 
 
+def print_rivals(hunts: list[Hunt], explorers: list[str], results: dict[str, Times]) -> None:
+    print(f"| mutant | {' | '.join(explorers)} |")
+    print("|---" * (len(explorers) + 1) + "|")
+    for first in range(0, len(hunts), len(explorers)):
+        row = hunts[first:first + len(explorers)]
+        cells = " | ".join(cell(hunt, results.get(hunt.key())) for hunt in row)
+        print(f"| {row[0].bug.mutant} | {cells} |")
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("seedbed")
@@ -167,16 +177,21 @@ def main() -> None:
     parser.add_argument("--named-only", action="store_true", help="skip the checks of clients")
     parser.add_argument("--ranges", type=int, default=0, help="the ranges of every hunt")
     parser.add_argument("--limit", type=int, default=0, help="the core-seconds of every range")
+    parser.add_argument("--rivals", default="", help="further explorers, between commas")
+    parser.add_argument("--every", type=int, default=1, help="with --rivals: of the slow bugs")
     arguments = parser.parse_args()
     bugs = [bug for bug in planted_bugs() if bug.mutant.startswith(arguments.only)]
     results: dict[str, Times] = {}
     arguments.results.touch()
     for line in arguments.results.read_text().splitlines():
         results.update(json.loads(line))
-    kinds = (False,) if arguments.named_only else (False, True)
-    hunts = [Hunt(bug, only, name, arguments.ranges, arguments.limit)
-             for bug in bugs for only in kinds for name in EXPLORERS]
-    hunts = [hunt for hunt in hunts if hunt.key() not in results and not arguments.print]
+    explorers = [*EXPLORERS, *filter(None, arguments.rivals.split(","))]
+    if arguments.rivals:
+        bugs = [bug for bug in bugs if bug.is_slow][::arguments.every]
+    kinds = (False,) if arguments.named_only or arguments.rivals else (False, True)
+    wanted = [Hunt(bug, only, name, arguments.ranges, arguments.limit)
+              for bug in bugs for only in kinds for name in explorers]
+    hunts = [hunt for hunt in wanted if hunt.key() not in results and not arguments.print]
     hunts.sort(key=Hunt.urgency)
     with ThreadPoolExecutor(arguments.jobs) as pool, arguments.results.open("a") as file:
         measured = pool.map(lambda hunt: measure(arguments.seedbed, hunt), hunts)
@@ -184,6 +199,9 @@ def main() -> None:
             results[hunt.key()] = times
             print(json.dumps({hunt.key(): times}), file=file, flush=True)
             print(f"[{done}/{len(hunts)}] {hunt.key()}: {cell(hunt, times)}", file=sys.stderr)
+    if arguments.rivals:
+        print_rivals(wanted, explorers, results)
+        return
     print_table(bugs, results, arguments.limit)
     print_figures(bugs, results, arguments.limit)
 

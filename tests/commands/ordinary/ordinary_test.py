@@ -47,10 +47,10 @@ class Statics(Case):
     def test_guided_hunts_do_no_harm_either(self):
         for habit in "table", "cache", "registry":
             with self.subTest(habit):
-                self.assertEqual(self.hunt(PASS, habit, "--explorer branch")["failures"], [])
+                self.assertEqual(self.hunt(PASS, habit, "--explorer mutate")["failures"], [])
 
     def test_a_guided_hunt_takes_no_left_state_for_a_violation(self):
-        hunt = self.hunt(PASS, "sticky-flag", "--explorer branch")
+        hunt = self.hunt(PASS, "sticky-flag", "--explorer mutate")
         self.assertEqual(hunt["verdicts"]["violation"], 0)
         self.assertIn("global left changed: habits::has_recovered", hunt["probes"])
 

@@ -22,7 +22,7 @@ from harness import (
 )
 
 HERE = pathlib.Path(__file__).parent
-EXPLORERS = ("uniform", "dense", "pct", "pos", "branch", "crash-points", "mutate", "auto")
+EXPLORERS = ("uniform", "dense", "pct", "crash-points", "mutate", "auto")
 SYNCED = f"role[kv].command={PYTHON} server.py /data/log sync"
 JUDGE = """role { name: "judge" client: true command: "sh judge.sh" }
            limits { progress_ms: 2000 settle_ms: 0 } """

@@ -51,7 +51,7 @@ class Workflow(ProjectTest):
 @full
 class Scenarios(ProjectTest):
     def test_the_changes_of_the_shrinker_and_the_explorer_are_not_the_users(self):
-        for options in (["--shrink"], ["--explorer=dense"], ["--explorer=branch", "--shrink"]):
+        for options in (["--shrink"], ["--explorer=dense"], ["--explorer=mutate", "--shrink"]):
             with self.subTest(options):
                 self.switch(has_bug=True)
                 reproducer = self.keep("bank.textproto", *options)

@@ -92,7 +92,6 @@ class NewDefaults(ReleasedTest):
         self.assertRegex(self.regress(FOUND, "job.repro")["what"], "^is back")
 
     def test_a_replay_names_the_revision_first(self):
-        self.edit("job.repro", "ordinal: 1", "ordinal: 1 ")  # white space is no edit
         self.edit("job.repro", "0x8f3665418122b485", "0x1")
         causes = self.json_of("replay job.repro")["reproduction"]["causes"]
         self.assertIn("revision 097c50d8f4bb", causes[0])
@@ -208,4 +207,4 @@ class StaleScripts(ReleasedTest):
         self.assertNotIn("stays fixed", output)
         self.assertRegex(self.one_line(PASS, "regress --renew vote.repro"), "dropped: .*absent")
         self.assertEqual(self.regress(PASS, "vote.repro")["what"], "stays fixed")
-        self.assertIn("fault {", self.read("vote.repro"))
+        self.assertIn('absent: "n5"', self.read("vote.repro"))

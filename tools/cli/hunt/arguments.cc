@@ -98,7 +98,7 @@ void add_hunt_options(CLI::App& verb, HuntArguments& arguments, const Context& c
   verb.add_option("--explorer", arguments.explorer,
                   "How to choose the runs. uniform runs independent seeds. auto mixes such seeds "
                   "with runs that are guided towards rare failures. The single strategies are "
-                  "dense, pct, pos, branch, crash-points, mutate and functions [uniform]")
+                  "dense, pct, crash-points, mutate and functions [uniform]")
       ->type_name("NAME");
   add_switch(verb, arguments.fail_fast, {"--fail-fast", "--keep-going"},
              "Stop at the first finding");
@@ -141,10 +141,9 @@ void add_hunt_options(CLI::App& verb, HuntArguments& arguments, const Context& c
 Strategy explorer_of(const HuntArguments& arguments) {
   const std::string name = arguments.explorer.value_or("uniform");
   const std::optional<Strategy> explorer = strategy_named(name);
-  if (!explorer) {
+  if (!explorer || !can_be_chosen(*explorer)) {
     throw ConfigError(fmt::format(
-        "--explorer {}: expected uniform, dense, pct, pos, branch, crash-points, mutate, functions "
-        "or auto",
+        "--explorer {}: expected uniform, dense, pct, crash-points, mutate, functions or auto",
         name));
   }
   if (*explorer == Strategy::kUniform) return *explorer;

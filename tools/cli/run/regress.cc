@@ -62,10 +62,11 @@ std::string what_was_run(const RegressRow& row) {
   const RegressionResult& result = row.result;
   if (!result.changed) return "";
   const std::string_view cause =
-      result.scenario_changed  ? "the scenario has changed: ran the present one"
-      : row.has_other_defaults ? "Seedbed has other defaults now: ran the present scenario"
-      : row.programs_changed   ? "the program has changed: ran it"
-                               : "the run is not the recorded one: ran the program";
+      row.may_have_other_defaults ? "the scenario or its defaults have changed: ran the present one"
+      : result.scenario_changed   ? "the scenario has changed: ran the present one"
+      : row.has_other_defaults    ? "Seedbed has other defaults now: ran the present scenario"
+      : row.programs_changed      ? "the program has changed: ran it"
+                                  : "the run is not the recorded one: ran the program";
   return fmt::format("{} with the recorded faults{}", cause,
                      result.nearby_runs == 0
                          ? ""

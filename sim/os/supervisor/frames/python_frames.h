@@ -28,8 +28,8 @@ std::vector<ScriptFrame> python_frames_of(const Tracee& tracee, const std::vecto
 // Null unless the process of `tracee` has loaded a CPython of a known version.
 std::unique_ptr<LineFollower> follow_python_lines(const Tracee& tracee);
 
-// "Python 3.16" if one of the `native` frames is in a CPython whose frames cannot be read. Otherwise
-// empty.
+// "Python 3.16" if one of the `native` frames is in a CPython whose frames cannot be read.
+// Otherwise empty.
 std::string unreadable_python(const Tracee& tracee, const std::vector<Frame>& native);
 
 }  // namespace seedbed::guest
