@@ -43,7 +43,7 @@ build() { configure "$1" && ninja -C "$root/build/$1" >/dev/null && "$root/test"
 # Every target needs the same object file.
 NINJA = """
 rule compile
-  command = sh ../../tools/dev/cmake/keep_warnings c++ -MD -MF $out.d -o $out -c $in
+  command = sh ../../tools/dev/cmake/keep_warnings c++ -I. -MD -MF $out.d -o $out -c $in
   deps = gcc
   depfile = $out.d
 build kernel.o: compile ../../sim/os/supervisor/kernel.cc
@@ -453,7 +453,7 @@ class Ci(Case):
     def test_a_generated_header_without_a_dependency_fails_it(self):
         self.append("fake_build/build.ninja", UNDECLARED_HEADER)
         self.append("fake_build/wire.h", "")
-        self.append("sim/os/supervisor/kernel.cc", '#include "../../../build/release/wire.h"\n')
+        self.append("sim/os/supervisor/kernel.cc", '#include "wire.h"\n')
         self.run_suite("--ci", "tests", status=1)
         self.assertRegex(self.output, "FAILED: .* generated headers\n.*kernel.o uses wire.h")
 
@@ -477,24 +477,26 @@ class Pages(unittest.TestCase):
         self.assertEqual(set(filter(is_page, pages)), set())
 
 
-class Parts(unittest.TestCase):
-    def run_part(self, *parts):
+class Modes(unittest.TestCase):
+    SCRIPT = ("import unittest\ndef full(test): return test\n"
+              "class A(unittest.TestCase):\n"
+              "    @full\n"
+              "    def test_long_hunt(self): print('long')\n"
+              "    def test_short_run(self): print('short')\n")
+
+    def run_test(self, name, more=""):
         script = Path(self.enterContext(tempfile.TemporaryDirectory())) / "a_test.py"
-        script.write_text("import unittest\nclass A(unittest.TestCase):\n"
-                          "    def test_long_hunt(self): print('long')\n"
-                          "    def test_short_run(self): print('short')\n"
-                          "unittest.main()\n")
-        done = subprocess.run([sys.executable, "-B", PYTHON_CASES, script, *parts],
+        script.write_text(self.SCRIPT + more)
+        done = subprocess.run([sys.executable, "-B", PYTHON_CASES, script, name],
                               capture_output=True, text=True, check=False)
         return done.stderr if done.returncode else done.stdout
 
-    def test_a_case_that_is_registered_apart_runs_only_there(self):
-        self.assertEqual(self.run_part("A", "A", "A.test_long", "B"), "short\n")
-        self.assertEqual(self.run_part("A.test_long", "A", "A.test_long", "B"), "long\n")
+    def test_a_case_with_a_mode_of_its_own_runs_only_there(self):
+        self.assertEqual(self.run_test("A"), "short\n")
+        self.assertEqual(self.run_test("A.full"), "long\n")
 
-    def test_a_case_without_a_part_and_a_part_without_a_case_fail(self):
-        self.assertIn("not register A.test_short_run", self.run_part("A.test_long", "A.test_long"))
-        self.assertIn("A.test_gone, which has no case", self.run_part("A", "A", "A.test_gone"))
+    def test_a_case_that_ctest_would_not_know_fails(self):
+        self.assertIn("never run A.test_added", self.run_test("A", "A.test_added = lambda _: 0\n"))
 
 
 class Timer(unittest.TestCase):

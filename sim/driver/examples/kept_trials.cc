@@ -58,6 +58,51 @@ std::string why_trial_is_undecided(const WatchedSearch& search) {
          (summary.note().empty() ? "" : ": " + join_with(summary.note(), "; "));
 }
 
+RegressionResult try_requests(const Reproducer& kept, const Scenario& present,
+                              const DriverContext& context) {
+  RegressionResult result;
+  result.scenario_changed = !is_recorded_from(kept, present);
+  SearchJob job{.scenario = with_recorded_examples(resolve(present, kept.seed), kept.scenario),
+                .seed = kept.seed,
+                .search = examples::search_again};
+  std::string doubt;
+  job.goes_on = [&](const WatchedSearch&) { return !result.failing || result.is_other_failure; };
+  job.on_finding = [&](const Scenario& found, const WatchedSearch&) {
+    RecordedTrial run = record_from_start(found, job, context);
+    if (!run.reproducer || run.reproducer->verdict == to_string(Verdict::kPass)) {
+      doubt = "a trial of its requests failed, but not in a run from the start";
+    } else if (run.reproducer->verdict == to_string(Verdict::kInconclusive)) {
+      doubt = run.reproducer->message;
+    } else if (!result.failing ||
+               (result.is_other_failure && shows_same_check(*run.reproducer, kept))) {
+      note_failing_trial(std::move(*run.reproducer), kept, result);
+    }
+  };
+  const WatchedSearch search = watch_search(job, context);
+  if (result.failing) {
+    if (result.scenario_changed) note_origin(result.failing->origin, present);
+    return result;
+  }
+  if (context.interrupted()) doubt = "was interrupted";
+  if (doubt.empty()) doubt = why_trial_is_undecided(search);
+  result.ok = doubt.empty();
+  result.inconclusive = !result.ok;
+  result.needs_renewal = !search.summary.never_succeeded().empty();
+  result.what = result.ok ? "stays fixed" : doubt;
+  if (!result.ok) return result;
+  result.run.verdict = Verdict::kPass;
+  result.gaps = {search.summary.note().begin(), search.summary.note().end()};
+  return result;
+}
+
+// Nothing unless the user has changed the route or the fields of one of the trial's requests.
+std::optional<Reproducer> with_edited_requests(Reproducer kept, const Scenario& present) try {
+  if (renew_trial(kept.scenario, resolve(present, kept.seed)).empty()) return std::nullopt;
+  return kept;
+} catch (const ConfigError&) {
+  return std::nullopt;  // a tested request is no example any more, but it still works
+}
+
 }  // namespace
 
 Shrunk shrink_requests(const Reproducer& whole, const ShrinkOptions& options,
@@ -120,39 +165,15 @@ std::vector<std::string> renew_trial(Scenario& recorded, const Scenario& present
 
 RegressionResult check_trial_regression(const Reproducer& kept, const Scenario& present,
                                         const DriverContext& context) {
-  RegressionResult result;
-  result.scenario_changed = !is_recorded_from(kept, present);
-  SearchJob job{.scenario = with_recorded_examples(resolve(present, kept.seed), kept.scenario),
-                .seed = kept.seed,
-                .search = examples::search_again};
-  std::string doubt;
-  job.goes_on = [&](const WatchedSearch&) { return !result.failing || result.is_other_failure; };
-  job.on_finding = [&](const Scenario& found, const WatchedSearch&) {
-    RecordedTrial run = record_from_start(found, job, context);
-    if (!run.reproducer || run.reproducer->verdict == to_string(Verdict::kPass)) {
-      doubt = "a trial of its requests failed, but not in a run from the start";
-    } else if (run.reproducer->verdict == to_string(Verdict::kInconclusive)) {
-      doubt = run.reproducer->message;
-    } else if (!result.failing ||
-               (result.is_other_failure && shows_same_check(*run.reproducer, kept))) {
-      note_failing_trial(std::move(*run.reproducer), kept, result);
-    }
-  };
-  const WatchedSearch search = watch_search(job, context);
-  if (result.failing) {
-    if (result.scenario_changed) note_origin(result.failing->origin, present);
-    return result;
-  }
-  if (context.interrupted()) doubt = "was interrupted";
-  if (doubt.empty()) doubt = why_trial_is_undecided(search);
-  result.ok = doubt.empty();
-  result.inconclusive = !result.ok;
-  result.needs_renewal = !search.summary.never_succeeded().empty();
-  result.what = result.ok ? "stays fixed" : doubt;
+  RegressionResult result = try_requests(kept, present, context);
   if (!result.ok) return result;
-  result.run.verdict = Verdict::kPass;
-  result.gaps = {search.summary.note().begin(), search.summary.note().end()};
-  return result;
+  // An old request may still succeed and do nothing, as after an optional field has been renamed.
+  const std::optional<Reproducer> renewed = with_edited_requests(kept, present);
+  if (!renewed) return result;
+  RegressionResult edited = try_requests(*renewed, present, context);
+  if (!edited.failing) return result;
+  edited.scenario_changed = result.scenario_changed;
+  return edited;
 }
 
 }  // namespace seedbed

@@ -1,8 +1,13 @@
 #include "sim/driver/replay/renewal.h"
 
+#include <fmt/format.h>
+#include <google/protobuf/util/message_differencer.h>
+
+#include <algorithm>
 #include <utility>
 
 #include "sim/core/check.h"
+#include "sim/core/strings.h"
 #include "sim/driver/examples/trials.h"
 #include "sim/driver/load/files_read.h"
 #include "sim/explore/reproducer/replay/nearby_schedules.h"
@@ -15,6 +20,26 @@ namespace {
 
 void add_dropped_lines(const std::vector<std::string>& lines, Renewal& renewal) {
   for (const std::string& line : lines) renewal.changes.push_back("dropped: " + line);
+}
+
+void add_changed_fields(const Scenario& recorded, const Scenario& present, Renewal& renewal) {
+  constexpr size_t kShownFields = 6;
+  std::string report;
+  {
+    google::protobuf::util::MessageDifferencer differencer;
+    differencer.IgnoreField(run::Scenario::descriptor()->FindFieldByName("options"));
+    differencer.set_report_ignores(false);
+    differencer.ReportDifferencesToString(&report);
+    differencer.Compare(recorded.data, present.data);
+    if (recorded.protocol == present.protocol)
+      differencer.Compare(*recorded.options, *present.options);
+  }
+  std::vector<std::string> lines = split_terminated(report, '\n');
+  const size_t count = lines.size();
+  lines.resize(std::min(count, kShownFields));
+  if (count > kShownFields) lines.push_back(fmt::format("and {} more", count - kShownFields));
+  renewal.changes.emplace_back("took the present scenario");
+  for (const std::string& line : lines) renewal.changes.push_back("  " + line);
 }
 
 // The script of a protocol in C++ must fit exactly, so it keeps only what has happened.
@@ -32,7 +57,6 @@ Reproducer with_matching_script(Runner& runner, Reproducer reproducer, std::stri
 Reproducer with_present_scenario(const PreparedReplay& ready, Renewal& renewal) {
   Reproducer renewed = ready.reproducer;
   const bool is_changed = !is_recorded_from(renewed, ready.present);
-  if (is_changed) renewal.changes.emplace_back("took the present scenario");
   if (has_trial(renewed.scenario)) {
     for (std::string& change : renew_trial(renewed.scenario, resolve(ready.present, renewed.seed)))
       renewal.changes.push_back(std::move(change));
@@ -40,6 +64,7 @@ Reproducer with_present_scenario(const PreparedReplay& ready, Renewal& renewal) 
   } else {
     const NearbySchedules schedules(renewed, ready.present, is_changed);
     add_dropped_lines(schedules.dropped_lines(), renewal);
+    if (is_changed) add_changed_fields(renewed.scenario, schedules.recorded().scenario, renewal);
     renewed.scenario = schedules.recorded().scenario;
     renewed.script = schedules.recorded().script;
   }

@@ -144,8 +144,9 @@ Reproduction assess_replay(const Reproducer& reproducer, RunResult& result,
   const bool is_shown = found.outcome == Reproduction::Outcome::kSameFailure;
   const bool inputs_differ = add_other_causes(reproducer, result, context, found);
   // A user who has edited a reproducer wants to see the edited run, so no other is tried.
-  if (!is_shown && found.was_failure && inputs_differ && !reproducer.is_edited &&
-      !found.is_nondeterministic && !was_starved(result) && reproducer.scenario.mutant.empty())
+  if (!is_shown && found.has_record && found.was_failure && inputs_differ &&
+      !reproducer.is_edited && !found.is_nondeterministic && !was_starved(result) &&
+      reproducer.scenario.mutant.empty())
     search_nearby(reproducer, context, found);
   withdraw_if_bundle_is_short(reproducer, result, found);
   return found;

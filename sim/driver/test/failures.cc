@@ -70,8 +70,7 @@ void replay_kept_file(Cycle& cycle, const std::string& file, const TestPlan& pla
     test.source_of_failing =
         result.nearby_runs == 0 ? "a kept reproducer" : "near a kept reproducer";
     test.failing = result.failing.value_or(kept->reproducer);
-  } else if (!result.ok &&
-             (is_command || awaits_renewal)) {  // no hunt of this test makes up for it
+  } else if (!result.ok && (is_command || awaits_renewal)) {  // no hunt makes up for it
     test.outcome = TestOutcome::kInconclusive;
     test.message = fmt::format("the kept reproducer {} has shown nothing: {}", file, result.what);
     if (result.needs_renewal) test.message += "\n`regress --renew` fits it to the present code.";

@@ -27,10 +27,12 @@ bool is_present(const fs::path& path) {
   return fs::is_regular_file(path, ignored);
 }
 
-uint64_t digest_of_tree(const Tree& tree, uint64_t digest) {
-  digest = hash_bytes(tree.key + ":" + (tree.is_scalar() ? masked(tree.text()) : ""), digest);
-  for (const Tree& child : tree.children()) digest = digest_of_tree(child, digest);
-  return mix(digest, tree.children().size());
+// The order of a mapping's keys does not count.
+uint64_t digest_of_tree(const Tree& tree) {
+  uint64_t digest = hash_bytes(tree.key + ":" + (tree.is_scalar() ? masked(tree.text()) : ""));
+  for (const Tree& child : tree.children())
+    digest = tree.is_list() ? mix(digest, digest_of_tree(child)) : digest + digest_of_tree(child);
+  return mix(digest, hash_bytes(tree.key));
 }
 
 // `outer`, and the variables of `files` that it lacks. Without files, those of `folder`/.env.
@@ -127,7 +129,7 @@ class ProjectReader {
   void resolve(Tree& document, const PathBase& base) {
     document.require_keys("version name include services networks volumes secrets configs models");
     interpolate(document, {&variables_}, reading_);
-    reading_.written = digest_of_tree(document, reading_.written);
+    reading_.written = mix(reading_.written, digest_of_tree(document));
     expand_short_syntax(document, base);
   }
 

@@ -48,17 +48,63 @@ bool has_route_of(const Request& example, const Request& kept) {
          std::ranges::equal(route_of(kept), split(path_of(example), '/'), matches);
 }
 
-// Null if there is none.
-const Request* example_for(const Request& kept, const RequestList& present) {
-  const Request* with_route = nullptr;
-  const Request* at_place = nullptr;
-  for (const Request& example : present) {
-    const bool is_at_place = example.place() == kept.place() && example.method() == kept.method();
-    if (is_at_place) at_place = &example;
-    if (has_route_of(example, kept) && (with_route == nullptr || is_at_place))
-      with_route = &example;
+// The members of its body and the parameters of its query.
+std::set<std::string> field_names_of(const Request& request) {
+  std::set<std::string> names;
+  for (const Slot& slot : slots_of(request)) {
+    if (slot.part != Slot::Part::kPath && slot.part != Slot::Part::kHeader) names.insert(slot.name);
   }
-  return with_route != nullptr ? with_route : at_place;
+  return names;
+}
+
+// How many fields and words of the path they share; negative if `example` cannot stand for `kept`.
+ptrdiff_t likeness(const Request& example, const Request& kept) {
+  const std::vector<RouteSegment> route = route_of(kept);
+  const std::vector<std::string> texts = split(path_of(example), '/');
+  const auto first_own = std::ranges::find_if(route, &RouteSegment::is_own);
+  if (example.method() != kept.method() || route.end() - first_own >= std::ssize(texts)) return -1;
+  const std::set<std::string> fields = field_names_of(example);
+  const auto has_word = [&](const RouteSegment& segment) {
+    return !segment.in_name.empty() && std::ranges::count(texts, segment.in_name) > 0;
+  };
+  return std::ranges::count_if(route, has_word) +
+         std::ranges::count_if(field_names_of(kept),
+                               [&](const std::string& name) { return fields.contains(name); });
+}
+
+// `others` are the examples whose route no request of the trial has. Null if none of them is
+// clearly the same request. If they share nothing, only the line of the file can show that.
+const Request* renamed_example_for(const Request& kept, const std::vector<const Request*>& others) {
+  std::multimap<ptrdiff_t, const Request*> ranked;
+  for (const Request* example : others) ranked.emplace(likeness(*example, kept), example);
+  if (ranked.empty()) return nullptr;
+  const auto [shared, best] = *ranked.rbegin();
+  const bool is_clear =
+      ranked.count(shared) == 1 && (shared > 0 || (shared == 0 && best->place() == kept.place()));
+  return is_clear ? best : nullptr;
+}
+
+// Null if there is none. Of several with one route, the one in the same line counts.
+const Request* example_with_route_of(const Request& kept, const RequestList& present) {
+  const Request* found = nullptr;
+  for (const Request& example : present) {
+    if (has_route_of(example, kept) && (found == nullptr || example.place() == kept.place()))
+      found = &example;
+  }
+  return found;
+}
+
+std::vector<const Request*> examples_of_other_routes(const Trial& trial,
+                                                     const RequestList& present) {
+  std::vector<const Request*> others;
+  for (const Request& example : present) {
+    const auto is_of_example = [&](const Request& kept) { return has_route_of(example, kept); };
+    if (std::ranges::none_of(trial.before(), is_of_example) &&
+        std::ranges::none_of(trial.tested(), is_of_example) &&
+        std::ranges::none_of(trial.read(), is_of_example))
+      others.push_back(&example);
+  }
+  return others;
 }
 
 // Routes mostly change at their beginning, so their segments are paired from the end.
@@ -106,23 +152,30 @@ Request renewed_request(const Request& kept, const Request& example) {
 }  // namespace
 
 std::vector<std::string> adopt_present_requests(Trial& trial, const RequestList& present) {
+  const std::vector<const Request*> others = examples_of_other_routes(trial, present);
   std::set<std::string> changes;
   for (RequestList* const list :
        {trial.mutable_before(), trial.mutable_tested(), trial.mutable_read()}) {
     RequestList renewed;
     for (const Request& kept : *list) {
-      const Request* const example = example_for(kept, present);
+      const Request* example = example_with_route_of(kept, present);
+      if (example == nullptr) example = renamed_example_for(kept, others);
       if (example == nullptr && list == &trial.tested()) {
-        throw ConfigError(fmt::format("no example request stands for {} ({}) any more", kept.name(),
-                                      kept.place()));
+        throw ConfigError(
+            fmt::format("no example request clearly stands for {}. Change its `target` and `name` "
+                        "in the reproducer, or hunt again with the fix undone",
+                        kept.name()));
       }
       if (example == nullptr) {
         changes.insert(fmt::format("dropped: {}, which is no example any more", kept.name()));
         continue;
       }
       const Request& now = *renewed.Add() = renewed_request(kept, *example);
-      if (now.name() != kept.name())
+      if (now.name() != kept.name()) {
         changes.insert(fmt::format("{} is now {} ({})", kept.name(), now.name(), now.place()));
+      } else if (field_names_of(now) != field_names_of(kept)) {
+        changes.insert(fmt::format("{} now has the fields of {}", kept.name(), now.place()));
+      }
     }
     *list = std::move(renewed);
   }

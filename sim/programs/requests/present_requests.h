@@ -10,11 +10,11 @@
 
 namespace seedbed::examples {
 
-// A request of the trial belongs to the example with its route, or else to the one at its place in
-// the file, if that has its method. It takes that example's service, path, headers and body. It
-// keeps its own variables and values, by which the users of a trial differ. A request that has no
-// example is dropped, and ConfigError is thrown if it is a tested one. Returns a sentence for each
-// route that has changed or was dropped.
+// A request of the trial belongs to the example with its route, or else to the one that is most
+// like it. It takes that example's service, path, headers and body. It keeps its own variables and
+// values, by which the users of a trial differ. A request without one clear example is dropped, and
+// ConfigError is thrown if it is a tested one. Returns a sentence for each request that has changed
+// or was dropped.
 std::vector<std::string> adopt_present_requests(
     Trial& trial, const google::protobuf::RepeatedPtrField<Request>& present);
 

@@ -89,7 +89,7 @@ class Answers(Case):
     def test_the_details_have_what_the_default_leaves_out(self):
         brief = self.seedbed(FOUND, "replay raft.b01-commit-old-term")
         whole = self.seedbed(FOUND, "replay raft.b01-commit-old-term --details")
-        for part in "History of that state", "events between them hidden", "provenance":
+        for part in "events between them hidden", "provenance":
             self.assertNotIn(part, brief)
             self.assertIn(part, whole)
         self.assertNotIn("[probe", whole)

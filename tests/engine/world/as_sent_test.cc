@@ -10,7 +10,7 @@
 namespace seedbed {
 namespace {
 
-constexpr NodeId n1{1}, n2{2};
+constexpr NodeId n2{2};
 
 // Compares what arrived with what was sent.
 class Comparison final : public EventSink {

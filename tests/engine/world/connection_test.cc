@@ -142,7 +142,7 @@ struct LateOpenTest : ConnectionTest {
 
 TEST_F(LateOpenTest, OpensNothingThatIsOverAlready) {
   int accepted = 0;
-  add("n1", [this](Env& env) {
+  add("n1", [](Env& env) {
     Connections connections(env);
     Result<Connection> connection = connections.open(n2, 5s);
     ASSERT_TRUE(connection.ok());
@@ -247,7 +247,7 @@ TEST_F(ConnectionTest, GivesUpAfterALongSilence) {
 }
 
 TEST_F(ConnectionTest, ClosingOneEndClosesTheOther) {
-  add("n1", [this](Env& env) {
+  add("n1", [](Env& env) {
     Connections connections(env);
     Result<Connection> connection = connections.open(n2, 5s);
     ASSERT_TRUE(connection.ok());

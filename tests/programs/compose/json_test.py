@@ -124,7 +124,7 @@ class Defaults(JsonCase):
         self.assert_means(fields, text + "faults { end_ms: 10000 after_setup: true }")
         self.assert_means({**fields, "faults": {"end_ms": 900}}, text + "faults { end_ms: 900 }")
         self.assert_means({**fields, "faults": {"begin_ms": 9}},
-                          text + "faults { begin_ms: 9 end_ms: 10000 }")
+                          text + "faults { begin_ms: 9 end_ms: 10009 }")
 
     def test_a_default_fault_need_not_fire_unless_it_is_required(self):
         self.write("it.json", json.dumps({

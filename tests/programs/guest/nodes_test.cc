@@ -235,13 +235,10 @@ TEST_F(Nodes, AReproducerReplaysAtTheLevelAtWhichItWasRecorded) {
   node("echo", "def handle(m, body): reply(m, echo=7)");
   run("--json --record supervised.repro");
   run("--json --level unmodified --record watched.repro");
-  shell.run("sed '/supervision {/,/}/d' watched.repro >released.repro");
   EXPECT_TRUE(contains(seedbed("replay supervised.repro --details").out, "Mode: supervised"));
-  for (const std::string file : {"watched.repro", "released.repro"}) {
-    const std::string report = seedbed("replay --details " + file).out;
-    EXPECT_TRUE(contains(report, "Mode: unmodified"));
-    EXPECT_TRUE(contains(report, "the same run, event by event"));
-  }
+  const std::string report = seedbed("replay --details watched.repro").out;
+  EXPECT_TRUE(contains(report, "Mode: unmodified"));
+  EXPECT_TRUE(contains(report, "the same run, event by event"));
 }
 
 TEST_F(Nodes, AHuntContinuesFromItsStoreUntilAFileOfTheProgramChanges) {

@@ -1,6 +1,5 @@
 """Which image runs, and what the cache keeps of it. A script plays the engine."""
 
-import hashlib
 import os
 import shutil
 

@@ -1,6 +1,5 @@
 """The verbs agree about each reproducer, and `regress` and `test` judge the present code."""
 
-import re
 import shutil
 import unittest
 
@@ -114,7 +113,8 @@ class Kinds(Case):
         self.write(f"{KEPT}/notes.repro", (self.folder / "notes.repro").read_text())
         self.expect_bug(f"{KEPT}/notes.repro", "compose.yaml")
         self.edit("server.py", "flush=True)", "flush=True); os.sync()")
-        self.expect_fix("compose.yaml")
+        # It has no manifest, so nothing shows that the program has changed.
+        self.assertEqual(self.judged(0)["what"], "passes, but no input is known to have changed")
 
 
 @slow

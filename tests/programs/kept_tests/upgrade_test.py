@@ -6,9 +6,11 @@ import shutil
 from harness import FOUND, INCONCLUSIVE, PASS, ROOT, SeedbedTest, slow
 
 RELEASED = ROOT / "tests/released"
+SLEEPER = 'protocol: "servers" role { name: "a" command: "sleep 9" } faults { end_ms: 10 }\n'
 COUNTER_FIX = ("counter.c", "counter = seen + 1;", "__sync_fetch_and_add(&counter, 1);")
 NOTE_FIX = ("server.py", "flush=True)", "flush=True); os.sync()")
 VISITS_FIX = ("visits.py", "ThreadingHTTPServer", "HTTPServer")
+DIRECTORY_FIX = ("SYNCS_DIRECTORY = False", "SYNCS_DIRECTORY = True")
 BUILD_COUNTER = "cc -g -pthread -o counter counter.c"
 # A reproducer, the edit that fixes its program, and the command that builds that.
 FIXES = [
@@ -16,18 +18,20 @@ FIXES = [
      ("ids.py", "{next(counter)}", "{__import__('os').urandom(8).hex()}"), ""),
     ("files-bda2e7a5/kv.repro", ("server.py", "if sync:", "if True:"), ""),
     ("files-9763bd3c/exec/counter.repro", COUNTER_FIX, BUILD_COUNTER),
-    ("files-9763bd3c/stalls/tally.repro", ("tally.py", "thread.start()", "thread.start(); thread.join()"), ""),
+    ("files-9763bd3c/stalls/tally.repro",
+     ("tally.py", "thread.start()", "thread.start(); thread.join()"), ""),
     ("files-9763bd3c/compose/notes.repro", NOTE_FIX, ""),
-    ("files-9763bd3c/store/store.repro", ("adapter.py", "DIRECTORY = False", "DIRECTORY = True"), ""),
+    ("files-9763bd3c/store/store.repro", ("adapter.py", *DIRECTORY_FIX), ""),
     ("files-1b806b82/exec/counter.repro", COUNTER_FIX, BUILD_COUNTER),
-    ("files-1b806b82/kit/register.repro", ("server.py", "DIRECTORY = False", "DIRECTORY = True"), ""),
+    ("files-1b806b82/kit/register.repro", ("server.py", *DIRECTORY_FIX), ""),
     ("files-1b806b82/compose/notes.repro", NOTE_FIX, ""),
     ("files-097c50d8/exec/counter.repro", COUNTER_FIX, BUILD_COUNTER),
-    ("files-097c50d8/http/notes.repro", ("notes.py", "    notes.append", "    os.sync(); notes.append"), ""),
+    ("files-097c50d8/http/notes.repro",
+     ("notes.py", "    notes.append", "    os.sync(); notes.append"), ""),
     ("files-e5757960/requests/visits.repro", VISITS_FIX, ""),
     ("files-e5757960/function/move.repro",
      ("move.c", "take(purse[from]);\n    give(purse[!from]);",
-      "take(\"/data/none\");\n    give(purse[!from]);"), "cc -g -o move move.c"),
+      "give(purse[!from]);\n    take(purse[from]);"), "cc -g -o move move.c"),
 ]
 
 
@@ -36,9 +40,9 @@ class ReleasedTest(SeedbedTest):
         self.folder = self.temporary_folder()
         shutil.copytree(RELEASED / folder, self.folder, dirs_exist_ok=True)
 
-    def regress(self, code, file, *options, **variables):
+    def regress(self, code, file, *options):
         """Returns the JSON of the reproducer."""
-        (row,) = self.seedbed(code, "regress --json --nearby 2", file, *options, **variables)["files"]
+        (row,) = self.seedbed(code, "regress --json --nearby 2", file, *options)["files"]
         return row
 
     def digest(self, scenario="compose.yaml", **variables):
@@ -84,8 +88,8 @@ class NewDefaults(ReleasedTest):
     def test_without_a_digest_that_fix_needs_one_renewal(self):
         self.edit("compose.yaml", "/out/greeting'", "/out/greeting && sync'")
         self.assertTrue(self.regress(INCONCLUSIVE, "job.repro")["needs_renewal"])
-        self.assertIn("took the present scenario",
-                      self.regress(PASS, "job.repro", "--renew")["renewal"])
+        self.assertRegex("\n".join(self.regress(PASS, "job.repro", "--renew")["renewal"]),
+                         r"took the present scenario\n.*role\[0\].command: .* && sync")
         self.assertEqual(self.regress(PASS, "job.repro")["what"], "stays fixed")
         self.edit("compose.yaml", " && sync'", "'")
         self.edit("compose.yaml", "options: {", "options: {data: {durable_first_start: false}, ")
@@ -111,23 +115,24 @@ class Digests(ReleasedTest):
         self.folder = self.temporary_folder()
         write_project("# In another clone.\n")
         self.assertEqual(self.digest(), first)
+        self.edit("compose.yaml", "build: ., ", "")
+        self.edit("compose.yaml", "/in']", "/in'], build: .")
+        self.assertEqual(self.digest(), first)
         self.assertNotEqual(self.digest(PAUSE="8"), first)
         self.write("Dockerfile", "FROM debian\nENV MODE=safe\n")
         self.assertNotEqual(self.digest(), first)
 
     def test_that_of_a_text_file_has_its_options_and_its_zeros(self):
-        scenario = 'protocol: "servers" role { name: "a" command: "sleep 9" } faults { end_ms: 10 }\n'
         digests = []
         for more in "", "# A comment.", "options { check_health: true }", "swarm: false":
-            self.write("a.textproto", scenario, more)
+            self.write("a.textproto", SLEEPER, more)
             digests.append(self.digest("a.textproto"))
         self.assertEqual(digests[0], digests[1])
         self.assertEqual(len(set(digests)), 3)
 
     def test_retired_rules_get_one_warning_and_change_no_run(self):
-        scenario = 'protocol: "servers" role { name: "a" command: "sleep 9" } faults { end_ms: 10 }\n'
-        self.write("now.textproto", scenario)
-        self.write("then.textproto", scenario, "options { supervision { rules: FIRST } }")
+        self.write("now.textproto", SLEEPER)
+        self.write("then.textproto", SLEEPER, "options { supervision { rules: FIRST } }")
         hashes = set()
         for words, warnings in [("now.textproto", 0), ("then.textproto", 1),
                                 ("now.textproto --set options.supervision.rules=THIRD", 1)]:
@@ -178,10 +183,15 @@ class Routes(ReleasedTest):
         visits""")
         self.edit("requests.http", "POST http://api:8000/visits", "POST http://api:8000/v2/calls")
 
+    def put_a_request_first(self):
+        self.write("requests.http", "POST http://api:8000/ping\n\n###\n",
+                   self.read("requests.http"))
+
     def test_a_renewal_takes_the_present_route_and_still_finds_a_relapse(self):
         buggy = self.read("visits.py")
         self.edit(*VISITS_FIX)
-        self.assertIn("regress --renew visits.repro", self.one_line(INCONCLUSIVE, "regress visits.repro"))
+        self.assertIn("regress --renew visits.repro",
+                      self.one_line(INCONCLUSIVE, "regress visits.repro"))
         self.assertIn("POST /visits is now POST /v2/calls (requests.http:1)",
                       self.regress(PASS, "visits.repro", "--renew")["renewal"])
         self.write("visits.py", buggy)
@@ -192,6 +202,25 @@ class Routes(ReleasedTest):
         row = self.regress(FOUND, "visits.repro", "--renew")
         self.assertRegex(row["what"], "^is back")
         self.assertEqual((row["renewed"], self.read("visits.repro")), (False, before))
+
+    def test_a_renewal_does_not_choose_between_two_new_routes(self):
+        self.edit(*VISITS_FIX)
+        self.put_a_request_first()
+        (sentence,) = self.regress(INCONCLUSIVE, "visits.repro", "--renew")["renewal"]
+        self.assertIn("no example request clearly stands for POST /visits", sentence)
+
+    def test_a_renewal_follows_a_route_to_another_line(self):
+        for file in "visits.py", "requests.http":
+            self.edit(file, "/v2/calls", "/v2/visits")
+        self.put_a_request_first()
+        self.assertIn("POST /visits is now POST /v2/visits (requests.http:4)",
+                      self.regress(FOUND, "visits.repro", "--renew")["renewal"])
+
+    def test_an_old_request_that_succeeds_without_an_effect_shows_no_fix(self):
+        self.edit("visits.py", '"/v2/calls"', '"/visits?count=1"')
+        self.edit("visits.py", "self.send_error(404)", 'self.reply(b"{}")')
+        self.edit("requests.http", "/v2/calls", "/visits?count=1")
+        self.assertRegex(self.regress(FOUND, "visits.repro")["what"], "^is back")
 
 
 class StaleScripts(ReleasedTest):

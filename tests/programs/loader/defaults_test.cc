@@ -41,7 +41,7 @@ TEST(Defaults, TheEndOfTheFaultsFollowsALateBegin) {
     EXPECT_EQ(completed_sample(sample, {"faults.begin_ms=20000"}).data.faults().end_ms(), 32'000)
         << sample;
   }
-  EXPECT_EQ(completed_sample("own_dose.yaml").data.faults().end_ms(), 12'000);
+  EXPECT_EQ(completed_sample("own_dose.yaml").data.faults().end_ms(), 15'000);
 }
 
 TEST(Defaults, ASwarmOrARateInASettingReplacesTheDefaultFaults) {
@@ -52,9 +52,7 @@ TEST(Defaults, ASwarmOrARateInASettingReplacesTheDefaultFaults) {
 TEST(Defaults, AnEmptyListOfDosesTurnsOffThoseOfTheKit) {
   EXPECT_TRUE(has_dose(completed_sample("kit.json"), "kill"));
   for (const char* sample : {"kit_no_dose.json", "kit_no_dose.yaml"}) {
-    const Scenario scenario = completed_sample(sample);
-    EXPECT_EQ(scenario.data.faults().dose_size(), 1) << sample;
-    EXPECT_EQ(scenario.data.faults().dose(0).slots(), 0) << sample;
+    EXPECT_TRUE(completed_sample(sample).data.faults().dose().empty()) << sample;
   }
 }
 

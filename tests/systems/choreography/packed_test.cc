@@ -29,7 +29,7 @@ TEST(Packed, TheSameIsKnownFromAStoreAsFromItsEvents) {
     services::Transaction transaction;
     transaction.heard = {to_event(news_for(step))};
     ASSERT_TRUE(store.take(services::kTransaction, encode(transaction)));
-    heard.try_emplace(transaction.heard[0].key, transaction.heard[0].body);
+    heard.insert_or_assign(transaction.heard[0].key, transaction.heard[0].body);
     const Known of_table(store, "c7.1");
     const News asked = news_for(step + 1000);
     ASSERT_EQ(of_table.has(asked.step, asked.what), of_map.has(asked.step, asked.what));

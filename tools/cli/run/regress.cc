@@ -243,10 +243,13 @@ void renew_file(Cycle& cycle, const StoredReproducer& stored, RegressRow& row) t
   static_cast<KeptResult&>(row) = std::move(renewal.kept);
   row.is_renewed = row.result.ok;
   row.has_failed_renewal = !row.is_renewed;
-  row.renewal = std::move(renewal.changes);
-  row.renewal.insert(row.renewal.begin(),
-                     row.is_renewed ? "renewed: commit the file again"
-                                    : "not renewed, because it fails in its present form");
+  row.renewal = {row.is_renewed ? "renewed: commit the file again"
+                                : "not renewed, because it fails after these changes:"};
+  row.renewal.insert(row.renewal.end(), renewal.changes.begin(), renewal.changes.end());
+  if (row.is_renewed && row.has_programs) {
+    row.renewal.emplace_back(
+        "no run has shown that its new form provokes the bug: undo the fix once to check that");
+  }
 } catch (const ConfigError& error) {
   row.renewal = {std::string("not renewed: ") + error.what()};
 }
@@ -417,7 +420,7 @@ void add_regress(CLI::App& app, const Context& context, Command* chosen) {
                   "those that came with this program]");
   verb.add_flag("--renew", arguments->renew,
                 "Rewrite each reproducer that no longer fits, with the present scenario and "
-                "requests. One that still fails is never rewritten");
+                "requests. One that fails with those is never rewritten");
   start_group(verb, "Your own programs");
   verb.add_option("--nearby", arguments->nearby,
                   fmt::format("If your program or its scenario has changed, also try N schedules "

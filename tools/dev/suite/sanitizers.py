@@ -23,6 +23,11 @@ SNAPSHOT_TESTS = "servers:Snapshots."
 TESTS_OF_CI = ("core", "fuzz", "history", "trace", "world")
 # The rest of the code that reads what other programs wrote, and a short list of commands.
 FURTHER_TESTS = ("compose", "guest", "images", "smoke", "traffic")
+# A sanitized build has no arena, and has its own versions of the functions that the guard replaces.
+# The other two tests touch a stack's guard page on purpose, which a sanitizer reports.
+NOT_UNDER_SANITIZERS = ("core:RunArenaTest.", "core:GuardTest.", "core:GuardTable.",
+                        "core:FiberDeathTest.AnOverflowHitsTheGuard",
+                        "core:StackPoolDeathTest.TheByteBelowAStack")
 
 
 def reports_folder(preset: str) -> Path:
@@ -86,7 +91,8 @@ def run_under_both_sanitizers(is_full: bool, results: Results) -> bool:
             and builds.build_without_warnings(preset, targets, results)):
         expect_planted_report(preset, "read", results)
         expect_planted_report(preset, "overflow", results)
-        run_tests(preset, tests_in(preset, folders, "quick"), results)
+        run_tests(preset, [test for test in tests_in(preset, folders, "quick")
+                           if not test.startswith(NOT_UNDER_SANITIZERS)], results)
         if is_full:
             compare_hashes(preset, results)
         expect_no_reports(preset, results)
