@@ -65,7 +65,8 @@ std::vector<OptionSpec> option_specs() {
   constexpr int64_t kLarge = 100'000'000;
   return {
       {"show_stderr", "copy the nodes' logs to the terminal"},
-      {"restart_on_exit", "a server that fails is started again, and that is no finding"},
+      {"restart_on_exit",
+       "a server that fails is started again; neither that nor a failed thread is a finding"},
       {"forbid_panics", "a server's panic or abort is a finding, also after a disk error"},
       {"lost_writes", "a documented loss of acknowledged writes: see docs/reference/servers.md"},
       {"service", "a role's start order, aliases and restarts: see docs/reference/servers.md"},
@@ -113,7 +114,8 @@ std::shared_ptr<SharedRun> shared_run(Env& env, const Setup& setup) {
                             .restarts_on_exit = options.restart_on_exit(),
                             .forbids_panics = options.forbid_panics(),
                             .data = data_options(options.data()),
-                            .checks_health = options.check_health()});
+                            .checks_health = options.check_health(),
+                            .is_sought_line = filter_of_sought_lines(setup)});
   if (sends_examples(setup)) watch_service_traffic(env, setup, *run);
   return run;
 }
@@ -206,6 +208,8 @@ std::vector<ProbeSpec> probes_of_services() {
        "Nodes share no bind mounts, so these listings lacked the file of another node. A failure "
        "counts all the same, because the folder holds sources:",
        true},
+      {kYoungCertificateProbe,
+       "A failure is inconclusive, since programs may have refused a certificate:", true},
       {kInvalidCertificateProbe, "Programs may have refused a certificate:", true},
       {programs::kLateLookProbe,
        "Seedbed looked again after the faults, since these failed at first:", true},
@@ -276,7 +280,6 @@ ProtocolSpec spec() {
                          "These roles restarted from a template, so they kept the process ids, "
                          "random bytes and times that their first start had read:",
                          true});
-  spec.probes.push_back(probe_of_cut_lines());
   spec.caption = caption;
   spec.make_caption = [] { return programs::with_decoded_traffic(caption); };
   spec.message_name = programs::name_of_packet;

@@ -36,11 +36,6 @@ Gap gap_without_trials(const explore::ExampleSearch& search) {
 
 Gap gap_of_dropped_effects(const explore::ExampleSearch& search) {
   Gap gap{.kind = Gap::Kind::kUnnoticedEffect};
-  if (search.is_out_of_time()) {
-    gap.cause = "the time ran out before the control had shown that the comparison can fail";
-    gap.remedy = "Give more --time";
-    return gap;
-  }
   gap.cause = search.unnoticed().empty()
                   ? "no writing request succeeded, so nothing shows that the comparison can fail"
                   : "the comparison did not notice the dropped effect of any writing request: " +
@@ -57,9 +52,20 @@ std::vector<Gap> gaps_of_search(const explore::ExampleSearch& search) {
                     .remedy = "Look for nondeterminism with `run --twice`"});
   }
   if (!search.finding().empty() || !search.failure().empty()) return gaps;
+  for (const explore::ExampleGap& gap : search.gap()) {
+    gaps.push_back({.kind = gap_kind_named(gap.kind()).value_or(Gap::Kind::kUnjudgedTrial),
+                    .subject = gap.subject(),
+                    .cause = gap.cause(),
+                    .remedy = gap.remedy()});
+  }
   if (search.overlaps() + search.cuts() == 0) {
     gaps.push_back(gap_without_trials(search));
-  } else if (search.noticed().empty()) {
+  } else if (search.is_out_of_time()) {
+    gaps.push_back({.kind = Gap::Kind::kUnfinishedSearch,
+                    .cause = "--time ended the search at " + search.last_work(),
+                    .remedy = "Give more --time"});
+  } else if (search.noticed().empty() &&
+             std::ranges::count(gaps, Gap::Kind::kUnnoticedEffect, &Gap::kind) == 0) {
     gaps.push_back(gap_of_dropped_effects(search));
   }
   return gaps;
@@ -144,7 +150,8 @@ CampaignFinding campaign_finding_of(const explore::ExampleFinding& found, size_t
           .reproducer = report.reproducer(),
           .reproducer_file = found.file(),
           .diagnosis = from_wire(report.diagnosis()),
-          .calm = !is_trial};
+          .calm = !is_trial,
+          .is_only_in_rows = found.is_only_in_rows()};
 }
 
 bool is_example_finding(const CampaignFinding& finding, const ExampleSearches& searches) {
@@ -182,11 +189,9 @@ void add_example_searches(ExampleSearches& searches, const CampaignOptions& opti
     if (!search.is_complete() && !search.is_out_of_time()) result.came_to_its_end = false;
     if (result.interrupted) continue;
     for (Gap& gap : gaps_of_search(search)) {
-      if (declares_gap(scenario.data, gap.kind)) continue;
+      if (declares_gap(scenario.data, gap)) continue;
       gap.scenario = scenario.name;
-      gap.remedy +=
-          fmt::format(". If that is intended, add expect {{ gap: \"{}\" }}", to_string(gap.kind));
-      result.add_gap(std::move(gap));
+      result.add_gap(with_way_to_declare(std::move(gap)));
     }
   }
   result.findings.insert(result.findings.begin(), findings.begin(), findings.end());

@@ -9,6 +9,7 @@
 
 #include "sim/core/arena/arena.h"
 #include "sim/core/component_event.h"
+#include "sim/explore/expectation.h"
 #include "sim/history/operation.h"
 #include "sim/run/defaults.h"
 #include "sim/run/plan/nodes.h"
@@ -263,7 +264,11 @@ Measures measure(const Scenario& scenario, const MeasureOptions& options) {
     const Scenario resolved = resolve(scenario, seed);
     Follower operations(resolved.data, measures);
     SpanFollower spans(resolved, measures);
-    count(runner.run(resolved, seed, {.watchers = {&operations, &spans}}), measures);
+    const RunResult result = runner.run(resolved, seed, {.watchers = {&operations, &spans}});
+    count(result, measures);
+    const Judgement judgement = judge(resolved, result);
+    if (!judgement.expected_verdict) ++measures.unexpected;
+    if (judgement.inconclusive) ++measures.inconclusive;
     if (options.progress) options.progress(run + 1);
   }
   return measures;

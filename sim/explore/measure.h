@@ -72,6 +72,9 @@ struct Measures {
   uint64_t busiest_server_messages = 0;
   std::set<std::string> message_types = {};  // of all messages, without the names of components
   std::string cut_off = {};  // the reason of the first run that a limit has ended, if any
+  // The runs whose verdict the scenario does not expect, and the inconclusive ones among them.
+  uint64_t unexpected = 0;
+  uint64_t inconclusive = 0;
 
   uint64_t runs() const;
 };

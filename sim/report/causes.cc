@@ -130,6 +130,9 @@ std::string reply_text(const TrafficExchange& exchange) {
   if (exchange.replies.empty() && exchange.request.send->caption != "HTTP") return "";
   if (exchange.replies.empty() || exchange.replies.front().arrival == nullptr) return "no reply";
   const Transmission& reply = exchange.replies.front();
+  if (exchange.injected_status != 0)
+    return fmt::format("{} by http_error, in place of {}", exchange.injected_status,
+                       plain(reply.send->content));
   const bool is_slow = reply.arrival->time - exchange.request.send->time >= kSlowReply;
   return (is_slow ? fmt::format("at {}: ", seconds_text(reply.arrival->time)) : "") +
          plain(reply.send->content);
@@ -250,11 +253,22 @@ std::string cut_step(const std::string& text, size_t columns) {
   return cut_statement(text.substr(0, arrow), columns - display_width(result)) + result;
 }
 
+// Only double quotes can hold a line break or another control character.
+std::string yaml_scalar_of(const std::string& text) {
+  const auto is_control = [](unsigned char c) { return c < ' ' || c == 0x7f; };
+  if (std::ranges::none_of(text, is_control)) return in_single_quotes(text, "''");
+  std::string escaped;
+  for (const char c : text) {
+    if (c == '"' || c == '\\') escaped += '\\';
+    escaped += is_control(c) ? fmt::format("\\x{:02x}", static_cast<int>(c)) : std::string(1, c);
+  }
+  return '"' + escaped + '"';
+}
+
 // The user will copy it, so no pattern is broken.
 void write_accepting_line(Page& page, const CheckResult& finding) {
   std::vector<std::string> patterns;
-  for (const std::string& key : finding.contrast.keys)
-    patterns.push_back(in_single_quotes(plain(key), "''"));
+  for (const std::string& key : finding.contrast.keys) patterns.push_back(yaml_scalar_of(key));
   const std::string line =
       fmt::format("  If that is intended, add accept: [{}]", join_with(patterns, ", "));
   page.blank();

@@ -85,7 +85,8 @@ void EventLog::on_event(const TraceEvent& event) {
                      .content = keep(is_log ? text : content(event)),
                      .contradicts = contradicts,
                      .is_log = is_log,
-                     .is_loss = is_log && line->is_loss()});
+                     .is_loss = is_log && line->is_loss(),
+                     .injected_status = is_log ? line->injected_status() : 0});
   note_lost_writes(event);
   const bool message = event.kind == EventKind::kSend && event.payload != nullptr;
   if (message && with_memory_) caption_of_probe_(event);

@@ -57,6 +57,7 @@ struct StoredEvent {
   bool is_loss = false;  // a line of the log in which Seedbed says what a power cut has lost
   // Of a crash: the writes that it lost, in words. Real servers have `is_loss` lines instead.
   std::string_view lost_writes = {};
+  uint32_t injected_status = 0;  // of a line of the log: see log_line.proto
 };
 
 class EventLog final : public EventSink {

@@ -154,9 +154,12 @@ void hint_at_certificate(RunResult& result) {
 void withdraw_after_unsimulated_use(RunResult& result) {
   if (result.verdict != Verdict::kViolation && result.verdict != Verdict::kLiveness) return;
   const Tally uses = counts_by_detail(result.probes, kUnsimulatedUseProbe);
-  if (uses.empty()) return;
-  const std::string preface = fmt::format(
-      "{}. Seedbed does not simulate that, which may explain this: ", uses.front().first);
+  const Tally certificates = counts_by_detail(result.probes, kYoungCertificateProbe);
+  if (uses.empty() && certificates.empty()) return;
+  const std::string preface =
+      uses.empty()
+          ? certificates.front().first + ". That may explain this: "
+          : uses.front().first + ". Seedbed does not simulate that, which may explain this: ";
   result.verdict = Verdict::kInconclusive;
   result.reason.insert(0, preface);
   for (CheckResult& check : result.checks) {

@@ -116,8 +116,8 @@ class Client:
             units = change / self.facts.unit
             if abs(units - round(units)) > MAX_ROUNDING:
                 raise session.last_reply.error(
-                    f"the count has changed by {change}, and in the trial by {self.facts.unit} "
-                    "for each 1 that was written")
+                    f"the count has changed by {change}, which is no multiple of its unit "
+                    f"{self.facts.unit:g}")
             return round(units)
         texts = Counter(map(text_of, found))
         for old in initial:
@@ -128,10 +128,11 @@ class Client:
 
     def record_scale(self, key: str, first: float) -> None:
         """Lets a report show the number that a reply had, if the history has another one."""
-        differs = first != 0 or self.facts.unit != 1
-        if differs and key not in self.scaled:
+        unit, tried = self.facts.unit, self.facts.change_in_trial or self.facts.unit
+        if (first != 0 or unit != 1 or tried != unit) and key not in self.scaled:
             self.scaled.add(key)
-            self.node.observe(SCALE_OF_COUNT, {"key": key, "first": first, "unit": self.facts.unit})
+            self.node.observe(SCALE_OF_COUNT,
+                              {"key": key, "first": first, "unit": unit, "in_trial": tried})
 
     def write(self, key: str, unique: str) -> bool:
         declaration = self.declaration

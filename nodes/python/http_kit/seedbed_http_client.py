@@ -8,15 +8,19 @@
 from __future__ import annotations
 
 import http.client
+import io
 import json
 import re
+import time
 
 TYPE_CHECKING = False  # importing `typing` would cost each start several milliseconds
 if TYPE_CHECKING:
-    from http.cookiejar import CookieJar
+    from http.cookiejar import Cookie, CookieJar
+    from typing import Any
     from urllib.request import Request
 
 MAX_BODY_BYTES = 16 << 20
+MAX_REPLY_SECONDS = 60  # the timeout of a connection holds only between two of its bytes
 SHOWN_CHARACTERS = 160
 SEE_OTHER = (302, 303)
 _QUOTED = r'"(?:[^"\\]|\\.)*"'
@@ -38,10 +42,32 @@ class Misfit(Unanswered):
     """The service has answered, but not as the declaration says."""
 
 
+class EndlessReply(TimeoutError):
+    """A reply without a length has begun, and has not ended in time."""
+
+
+class _ReaderWithDeadline(io.RawIOBase):
+    def __init__(self, source: Any) -> None:
+        self._source, self._deadline = source, time.monotonic() + MAX_REPLY_SECONDS
+
+    def readable(self) -> bool:
+        return True
+
+    def readinto(self, buffer: Any) -> Any:
+        if time.monotonic() > self._deadline:
+            raise TimeoutError("timed out")
+        return self._source.readinto(buffer)
+
+    def close(self) -> None:
+        self._source.close()
+        super().close()
+
+
 class _FinalResponse(http.client.HTTPResponse):
-    """Skips all interim replies, such as 103. The base class skips only 100."""
+    """Has a deadline, and skips all interim replies, such as 103. The base class skips only 100."""
 
     def begin(self) -> None:
+        self.fp = io.BufferedReader(_ReaderWithDeadline(self.fp.detach()))
         super().begin()
         while self.status // 100 == 1 and self.status != http.client.SWITCHING_PROTOCOLS:
             vars(self)["headers"] = None  # or begin() reads nothing
@@ -77,7 +103,12 @@ class Reply:
         """Blocks. Raises OSError, HTTPException and Misfit."""
         self.request, self.status, self.headers = request, response.status, response.headers
         has_length = response.length is not None or response.chunked
-        body = response.read(MAX_BODY_BYTES)
+        try:
+            body = response.read(MAX_BODY_BYTES)
+        except TimeoutError:
+            if response.length is None:
+                raise EndlessReply("the reply is a stream that does not end") from None
+            raise
         if response.length or len(body) == MAX_BODY_BYTES:
             raise OSError(f"the reply is incomplete after {len(body)} bytes")
         self.text = ""
@@ -134,10 +165,10 @@ class Reply:
 
 
 class Cookies:
-    """The cookies of one session with one service (RFC 6265).
+    """The cookies of one session (RFC 6265).
 
-    A service may not know its own name, and often stands behind a proxy that ends TLS. So the
-    attributes `Domain` and `Secure` are ignored.
+    A service may not know its own name, and often stands behind a proxy that ends TLS. So a cookie
+    with any `Domain` goes to all hosts, and `Secure` is ignored.
     """
 
     def __init__(self) -> None:
@@ -146,20 +177,28 @@ class Cookies:
     def __bool__(self) -> bool:
         return bool(self._jar)
 
-    def receive(self, target: str, response: http.client.HTTPResponse) -> None:
+    def copy(self) -> Cookies:
+        other = Cookies()
+        if self._jar:
+            other._jar = _new_jar()
+            for cookie in self._jar:
+                other._jar.set_cookie(cookie)
+        return other
+
+    def receive(self, host: str, target: str, response: http.client.HTTPResponse) -> None:
         if "Set-Cookie" not in response.headers:
             return
         if self._jar is None:
             self._jar = _new_jar()
-        for cookie in self._jar.make_cookies(response, _request_of_jar(target)):
+        for cookie in self._jar.make_cookies(response, _request_of_jar(host, target)):
             cookie.secure = False
             self._jar.set_cookie(cookie)
 
-    def header(self, target: str) -> bytes:
+    def header(self, host: str, target: str) -> bytes:
         """The value of the header `Cookie`, with the bytes that the service has sent."""
         if self._jar is None:
             return b""
-        request = _request_of_jar(target)
+        request = _request_of_jar(host, target)
         self._jar.add_cookie_header(request)
         return request.get_header("Cookie", "").encode("latin-1")
 
@@ -175,13 +214,13 @@ def _new_jar() -> CookieJar:
         def domain_return_ok(self, domain: str, request: object) -> bool:
             return True
 
-        def return_ok_domain(self, cookie: object, request: object) -> bool:
-            return True
+        def return_ok_domain(self, cookie: Cookie, request: Request) -> bool:
+            return cookie.domain_specified or super().return_ok_domain(cookie, request)
 
-    return CookieJar(AnyDomain())
+    return CookieJar(AnyDomain(strict_ns_domain=DefaultCookiePolicy.DomainStrictNonDomain))
 
 
-def _request_of_jar(target: str) -> Request:
+def _request_of_jar(host: str, target: str) -> Request:
     from urllib.request import Request
 
-    return Request("http://service.test" + target)
+    return Request(f"http://{host}{target}")

@@ -126,7 +126,7 @@ class Session:
                 reply = self.last_reply = Reply(shown, response)
         except (OSError, http.client.HTTPException) as error:
             raise Unanswered(f"{error}\n{shown}") from None
-        self.cookies.receive(target, response)
+        self.cookies.receive(self._declaration.one("host"), target, response)
         if reply.status in (401, 403):
             self.forget_login()
         return reply
@@ -241,6 +241,6 @@ class Session:
                     raise Mistake(f"no request selects {{{min(unknown)}}} for the header {name}")
             else:
                 headers[name] = fill(template, values)
-        encoded = {"Cookie": self.cookies.header(target)}
+        encoded = {"Cookie": self.cookies.header(self._declaration.one("host"), target)}
         encoded |= {name: value.encode() for name, value in headers.items()}
         return {name: value for name, value in encoded.items() if value}

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import itertools
 import json
+import math
 import os
 import random
 import re
@@ -48,6 +49,7 @@ class Facts:
         self.omits_empty = False  # a reply lacks the selected member while there is no value
         self.endings = [""]  # the values of Session.ending with which a whole list has ended
         self.unit: float = 1  # by which a write of 1 changes a count; negative if the count falls
+        self.change_in_trial: float = 0  # for each write of 1; 0 if the writes disagreed
 
     def acknowledges(self, reply: Reply) -> bool:
         """False if the reply leads elsewhere than those of the trial did."""
@@ -89,6 +91,16 @@ def sum_of(found: list[object], reply: Reply) -> float:
     except (ValueError, OverflowError):
         raise reply.error("the result is no number") from None
     return total
+
+
+def unit_of(change: float) -> float:
+    """The largest power of ten that divides `change`, with its sign.
+
+    A count may be in cents, or may fall. Any other factor could be a write that counts twice.
+    """
+    digits = str(abs(round(change * 10 ** UNIT_DIGITS)))
+    zeros = len(digits) - len(digits.rstrip("0"))
+    return math.copysign(float(f"1e{zeros - UNIT_DIGITS}"), change) if change else 1
 
 
 def patiently(attempt: Callable[[], T]) -> T:
@@ -172,7 +184,8 @@ class Preparation:
                     reply = self._session.last_reply
                     changes.add(round(sum_of(before, reply) - sum_of(earlier, reply), UNIT_DIGITS))
         if len(changes) == 1:
-            self._facts.unit = changes.pop() or 1
+            self._facts.change_in_trial = changes.pop()
+        self._facts.unit = float(declaration.one("unit") or 0) or unit_of(self._facts.change_in_trial)
         if declaration.read and declaration.one("next"):
             self._reach_second_page(declaration.read, values)
         request = declaration.read or declaration.read_item

@@ -26,6 +26,11 @@ constexpr SqlDialect kPostgresDialect{
               "SELECT 'DEALLOCATE seedbed_rows' FROM pg_prepared_statements "
               "WHERE name = 'seedbed_rows' \\gexec\nPREPARE seedbed_rows AS {};",
               query);
+        },
+    .add_triggers =
+        [](const SqlTable& table, uint64_t key) {
+          return fmt::format("SELECT seedbed.add_triggers({}, {});\n",
+                             sql_quoted(name_in_sql(table, '"'), '\''), key);
         }};
 
 // A name alone could be mistaken for a connection string.

@@ -47,7 +47,7 @@ bool has_unread_subject(const DatabaseRows& rows) {
 
 struct DatabaseReader::Task {
   uint32_t skipped_ids = 0;  // 0: the rows are read
-  bool finds_databases = false;
+  bool is_baseline = false;
 };
 
 struct DatabaseReader::Server {
@@ -63,7 +63,7 @@ struct DatabaseReader::Server {
     is_serving = true;
     for (;;) {
       while (!task) changed.wait();
-      if (task->finds_databases) source.find_databases();
+      reading.is_baseline = task->is_baseline;
       if (task->skipped_ids == 0) {
         source.read(reading);
       } else {
@@ -98,28 +98,35 @@ void DatabaseReader::offer(programs::Machine& server) {
       is_database ? make_database_source(server, server.filled(own->client()))
                   : make_sqlite_source(server, shared->files);
   if (source == nullptr) {
-    reader->notes_.insert(fmt::format(
-        "{} is not read, because its client is none of psql, mariadb, mysql and redis-cli.",
-        shared->role));
+    reader->without_client_[shared->role] =
+        "its client is none of psql, mariadb, mysql and redis-cli";
     return;
   }
   reader->servers_[node] = shared;
   server.env().spawn("rows", [shared, source] { shared->serve(*source); });
 }
 
-DatabaseReader::Rows DatabaseReader::read(Env& /*client*/) {
-  Rows rows = run_on_servers({.finds_databases = true});
+DatabaseReader::Rows DatabaseReader::read() {
+  unread_ = without_client_;
+  Rows rows = run_on_servers({.is_baseline = true});
   is_complete_ = !has_unread_subject(rows);
   return rows;
 }
 
-std::vector<examples::Record> DatabaseReader::changes_since(const Rows& before, Env& /*client*/) {
+std::vector<examples::Record> DatabaseReader::changes_since(const Rows& before) {
+  unseen_changes_.clear();
   const Rows after = run_on_servers({});
   is_complete_ = !has_unread_subject(before) && !has_unread_subject(after);
-  return changed_rows({.before = before, .after = after});
+  std::vector<examples::Record> changes = changed_rows({.before = before, .after = after});
+  for (const examples::Record& record : changes) {
+    if (expires(record) && !record.is_gone())
+      unseen_changes_.insert("the expiring key " + record.subject());
+  }
+  std::erase_if(changes, expires);
+  return changes;
 }
 
-void DatabaseReader::skip_ids(uint32_t count, Env& /*client*/) {
+void DatabaseReader::skip_ids(uint32_t count) {
   if (count > 0) run_on_servers({.skipped_ids = count});
 }
 
@@ -139,13 +146,13 @@ DatabaseReader::Rows DatabaseReader::run_on_servers(const Task& task) {
   for (const auto& [node, server] : servers) {
     while (server->task && server->is_serving) server->changed.wait();
     DatabaseReading reading = std::exchange(server->reading, {});
-    if (server->task && (server->files == nullptr || !server->files->databases.empty())) {
-      reading.rows[server->role] = {kUnreadRow};
-      reading.notes.insert(fmt::format("{} could not be read, because it was down.", server->role));
-    }
+    if (server->task && (server->files == nullptr || !server->files->databases.empty()))
+      reading.mark_unread(server->role, "it was down");
     rows.merge(reading.rows);
     generated_columns_.merge(reading.generated_columns);
-    notes_.merge(reading.notes);
+    unread_.merge(reading.unread);
+    for (const std::string& path : reading.changed_files)
+      unseen_changes_.insert(fmt::format("the file {} of {}", path, server->role));
   }
   return rows;
 }

@@ -1,4 +1,4 @@
-// DatabaseReader: reads all rows of the databases of options.examples, with each database's own
+// DatabaseReader: finds the changed rows in the databases of options.examples, with each database's own
 // client on its own node. A client keeps running between two reads, so a snapshot saves its start.
 // It also reads the SQLite files of the other services.
 //
@@ -13,6 +13,7 @@
 #include <string>
 #include <vector>
 
+#include "protocols/servers/examples/database_rows.h"
 #include "sim/programs/node/machine.h"
 #include "sim/programs/plan/examples.pb.h"
 
@@ -21,22 +22,24 @@ namespace seedbed::servers {
 // The nodes of a run share one through Setup::views.
 class DatabaseReader {
  public:
-  using Rows = std::map<std::string, std::multiset<std::string>>;  // as JSON objects, by subject
+  using Rows = DatabaseRows;
 
   // Called on each server once its program has started. Does not block.
   static void offer(programs::Machine& server);
 
-  // The functions below block. `client` is the Env of the calling fiber.
-  Rows read(Env& client);
+  // The functions below block.
+  Rows read();
   // A record for each row that is new, and for each that is gone. A changed row has both.
-  std::vector<examples::Record> changes_since(const Rows& before, Env& client);
+  std::vector<examples::Record> changes_since(const Rows& before);
   // Moves each sequence and each AUTO_INCREMENT on by `count`.
-  void skip_ids(uint32_t count, Env& client);
+  void skip_ids(uint32_t count);
 
   // The columns whose values a database generates, such as "db.orders.id". Known after read().
   const std::set<std::string>& generated_columns() const { return generated_columns_; }
-  // What could not be read and why, a sentence each.
-  const std::set<std::string>& notes() const { return notes_; }
+  // Why each table or role could not be read since the latest read().
+  const std::map<std::string, std::string>& unread() const { return unread_; }
+  // What the latest changes_since() has left out of its records: "the file /data/a.json of api".
+  const std::set<std::string>& unseen_changes() const { return unseen_changes_; }
   // False if the latest read() or changes_since() has missed rows, which then count as unchanged.
   bool is_complete() const { return is_complete_; }
   // True if that server is one of options.examples.database, and its rows are read.
@@ -52,7 +55,9 @@ class DatabaseReader {
   std::map<NodeId, std::shared_ptr<Server>> servers_;
   bool is_complete_ = true;
   std::set<std::string> generated_columns_;
-  std::set<std::string> notes_;
+  std::map<std::string, std::string> unread_;
+  std::map<std::string, std::string> without_client_;  // a part of `unread_` that never changes
+  std::set<std::string> unseen_changes_;
 };
 
 }  // namespace seedbed::servers

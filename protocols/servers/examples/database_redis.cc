@@ -25,9 +25,8 @@ class RedisSource final : public DatabaseSource {
       : role_(server.role().name()),
         client_(server, std::move(client) + " --raw"),
         // The client reads the escapes that JSON has for a text in ASCII.
-        command_(fmt::format("EVAL {} 0 {}\n",
-                             programs::to_line(database_scripts().at("read_redis.lua")),
-                             kMaxComparedRows)) {}
+        command_(fmt::format("EVAL {} 0\n",
+                             programs::to_line(database_scripts().at("read_redis.lua")))) {}
 
   void read(DatabaseReading& reading) override {
     std::optional<std::string> reply;
@@ -36,9 +35,7 @@ class RedisSource final : public DatabaseSource {
       if (reply && reply->starts_with(kRedisBegin)) return add_rows(*reply, reading);
       client_.close();
     }
-    reading.rows[role_] = {kUnreadRow};
-    reading.notes.insert(fmt::format("The keys of {} could not be read: {}", role_,
-                                     without_blanks(reply.value_or(client_.complaint()))));
+    reading.mark_unread(role_, std::string(without_blanks(reply.value_or(client_.complaint()))));
   }
 
   void skip_ids(uint32_t /*count*/) override {}  // nothing tells its counters from other numbers
@@ -48,15 +45,9 @@ class RedisSource final : public DatabaseSource {
     const std::vector<std::string> lines = split_terminated(reply, '\n');
     for (size_t i = 1; i + 1 < lines.size(); ++i) {
       const std::string& line = lines[i];
-      if (const size_t tab = line.find('\t'); tab != std::string::npos) {
-        reading.rows[role_ + "." + line.substr(0, tab)].insert(
-            with_valid_encoding(line.substr(tab + 1)));
-        continue;
-      }
-      reading.rows[role_] = {row_of_count(line)};
-      reading.notes.insert(
-          fmt::format("{} has more than {} keys and members, so only their number is compared.",
-                      role_, kMaxComparedRows));
+      const size_t tab = line.find('\t');
+      reading.rows[role_ + "." + line.substr(0, tab)].insert(
+          with_valid_encoding(line.substr(tab + 1)));
     }
   }
 

@@ -14,7 +14,6 @@ namespace {
 
 using RowSet = std::multiset<std::string>;
 
-constexpr std::string_view kStartOfCountRow = R"json({"(number of rows)":)json";
 constexpr size_t kMaxColumnBytes = 1000;
 constexpr size_t kKeptColumnBytes = 100;
 constexpr int kMaxFlattenedLevels = 8;
@@ -47,23 +46,8 @@ const RowSet& rows_of_subject(const DatabaseRows& rows, const std::string& subje
   return found == rows.end() ? kNone : found->second;
 }
 
-bool is_unread_subject(const RowSet& rows) { return rows.contains(kUnreadRow); }
-
-bool is_counted_subject(const RowSet& rows) {
-  return rows.size() == 1 && rows.begin()->starts_with(kStartOfCountRow);
-}
-
 std::string role_of_subject(const std::string& subject) {
   return subject.substr(0, subject.find('.'));
-}
-
-RowSet as_row_count(const DatabaseRows& all, const std::string& subject) {
-  if (is_counted_subject(rows_of_subject(all, subject))) return all.at(subject);
-  size_t count = 0;
-  for (const auto& [name, rows] : all) {
-    if (name == subject || role_of_subject(name) == subject) count += rows.size();
-  }
-  return {row_of_count(std::to_string(count))};
 }
 
 struct RowsOfSubject {
@@ -81,10 +65,11 @@ void add_changed_rows(const std::string& subject, const RowsOfSubject& rows,
   std::map<std::string, std::pair<examples::Record, int>> balances;
   for (const std::vector<std::string>* side : {&gone, &added}) {
     for (const std::string& row : *side) {
-      examples::Record record = record_of_row(subject, row);
+      const bool is_marked = row.starts_with(kMarkOfGoneRow);
+      examples::Record record = record_of_row(subject, row.substr(is_marked ? 1 : 0));
       auto& [kept, balance] = balances[record.SerializeAsString()];
       kept = std::move(record);
-      balance += side == &gone ? -1 : 1;
+      balance += (side == &gone) != is_marked ? -1 : 1;
     }
   }
   for (auto& [text, entry] : balances) {
@@ -95,10 +80,6 @@ void add_changed_rows(const std::string& subject, const RowsOfSubject& rows,
 }
 
 }  // namespace
-
-std::string row_of_count(std::string_view digits) {
-  return fmt::format("{}{}}}", kStartOfCountRow, digits);
-}
 
 std::string with_valid_encoding(std::string row) {
   const auto is_ascii = [](unsigned char byte) { return byte < 0x80; };
@@ -129,10 +110,15 @@ examples::Record record_of_row(const std::string& subject, const std::string& ro
   return record;
 }
 
+bool expires(const examples::Record& record) {
+  return std::ranges::count(record.field(), "(expires)", &examples::Field::name) >
+         0;  // see read_redis.lua
+}
+
 std::vector<examples::Record> changed_rows(const TwoReadings& readings) {
-  const auto either = [&](bool (*test)(const RowSet&), const std::string& subject) {
-    return test(rows_of_subject(readings.before, subject)) ||
-           test(rows_of_subject(readings.after, subject));
+  const auto is_unread = [&](const std::string& subject) {
+    return rows_of_subject(readings.before, subject).contains(kUnreadRow) ||
+           rows_of_subject(readings.after, subject).contains(kUnreadRow);
   };
   std::set<std::string> subjects;
   for (const DatabaseRows* side : {&readings.before, &readings.after}) {
@@ -140,19 +126,11 @@ std::vector<examples::Record> changed_rows(const TwoReadings& readings) {
   }
   std::vector<examples::Record> changes;
   for (const std::string& subject : subjects) {
-    const std::string role = role_of_subject(subject);
-    if (either(is_unread_subject, subject) || either(is_unread_subject, role)) continue;
-    if (either(is_counted_subject, subject)) {
-      add_changed_rows(subject,
-                       {.before = as_row_count(readings.before, subject),
-                        .after = as_row_count(readings.after, subject)},
-                       changes);
-    } else if (!either(is_counted_subject, role)) {
-      add_changed_rows(subject,
-                       {.before = rows_of_subject(readings.before, subject),
-                        .after = rows_of_subject(readings.after, subject)},
-                       changes);
-    }
+    if (is_unread(subject) || is_unread(role_of_subject(subject))) continue;
+    add_changed_rows(subject,
+                     {.before = rows_of_subject(readings.before, subject),
+                      .after = rows_of_subject(readings.after, subject)},
+                     changes);
   }
   return changes;
 }

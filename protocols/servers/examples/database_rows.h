@@ -14,16 +14,14 @@
 
 namespace seedbed::servers {
 
-// JSON objects by subject. A subject without a dot stands for all subjects of that role.
+// JSON objects by subject. A subject without a dot stands for all subjects of that role. Instead of
+// all its rows, a subject may have those that have come since some earlier time, and those that have
+// gone. The latter begin with kMarkOfGoneRow.
 using DatabaseRows = std::map<std::string, std::multiset<std::string>>;
 
-// Of a table or a Redis with more rows, only their number is read.
-inline constexpr size_t kMaxComparedRows = 5000;
-
+inline constexpr char kMarkOfGoneRow = '-';
 // The only row of a subject that could not be read.
 inline constexpr const char* kUnreadRow = R"json({"(unread)":true})json";
-// The only row of a subject that has too many.
-std::string row_of_count(std::string_view digits);
 
 // `row` if it is a JSON object. Otherwise it is returned with its bytes read as Latin-1.
 std::string with_valid_encoding(std::string row);
@@ -32,12 +30,15 @@ std::string with_valid_encoding(std::string row);
 // fields such as "column.member". A long value is cut, and ends with a hash.
 examples::Record record_of_row(const std::string& subject, const std::string& row);
 
+// True for a key of Redis that expires. Whether it is still there depends on the time of the look.
+bool expires(const examples::Record& record);
+
 struct TwoReadings {
   const DatabaseRows& before;
   const DatabaseRows& after;
 };
 // A record for each row that only one side has, by subject. It leaves out the subjects that either
-// side could not read, and compares only the numbers of rows where either side has too many.
+// side could not read.
 std::vector<examples::Record> changed_rows(const TwoReadings& readings);
 
 }  // namespace seedbed::servers

@@ -13,9 +13,19 @@
 namespace seedbed::servers {
 
 struct DatabaseReading {
-  DatabaseRows rows;
-  std::set<std::string> generated_columns;
-  std::set<std::string> notes;
+  // Adds kUnreadRow. `subject` is a table, or a role for all its tables.
+  void mark_unread(const std::string& subject, const std::string& why) {
+    rows[subject] = {kUnreadRow};
+    unread[subject] = why;
+  }
+
+  // It is the first of two readings that are compared. Only then may a source change what it reads,
+  // or how. A file that is found later, for example, may have had its rows all along.
+  bool is_baseline = false;
+  DatabaseRows rows = {};
+  std::set<std::string> generated_columns = {};
+  std::map<std::string, std::string> unread = {};  // the reasons, by subject
+  std::set<std::string> changed_files = {};        // since the baseline, and not of a database
 };
 
 // Only fibers of the server's node may use it. Its functions block.
@@ -23,10 +33,7 @@ class DatabaseSource {
  public:
   virtual ~DatabaseSource() = default;
 
-  // Called only before the first of two readings that are compared. A file that is found later may
-  // have had its rows all along.
-  virtual void find_databases() {}
-  // Adds to `reading`. What cannot be read gets kUnreadRow and a note.
+  // Adds to `reading`.
   virtual void read(DatabaseReading& reading) = 0;
   virtual void skip_ids(uint32_t count) = 0;
 };

@@ -1,5 +1,4 @@
-// A row arrives as the position of its table in the catalog, a blank, and an object. A table with
-// too many rows has one line, with their number in place of the object.
+// A row arrives as the position of its table in the catalog, a blank, and the row.
 #include "protocols/servers/examples/database_sql.h"
 
 #include <fmt/format.h>
@@ -8,6 +7,7 @@
 #include <charconv>
 #include <utility>
 
+#include "sim/core/hash.h"
 #include "sim/core/strings.h"
 
 namespace seedbed::servers {
@@ -15,8 +15,12 @@ namespace {
 
 // A query that fails prints no rows, so this one shows that the others are complete.
 constexpr std::string_view kLastSqlRow = "(complete)";
-// A change of the schema and a table that has grown too large each need one more.
+// A change of the schema and a table that has grown large each need one more.
 constexpr int kMaxSqlFetches = 4;
+// Fewer rows are read faster than a trial starts, so their table is left without triggers.
+constexpr size_t kMaxRowsOfSmallTable = 500;
+
+uint64_t key_in_log(const SqlTable& table) { return hash_bytes(table.subject) >> 1; }
 
 bool is_whole_sql_output(std::string_view output) {
   return output == "seedbed_end\n" || output.ends_with("\nseedbed_end\n");
@@ -42,9 +46,8 @@ std::string sql_quoted(std::string_view text, char quote) {
   return quoted + quote;
 }
 
-std::string note_on_counted_table(const std::string& subject) {
-  return fmt::format("{} has more than {} rows, so only their number is compared.", subject,
-                     kMaxComparedRows);
+std::string name_in_sql(const SqlTable& table, char quote) {
+  return sql_quoted(table.schema, quote) + "." + sql_quoted(table.name, quote);
 }
 
 SqlSource::SqlSource(programs::Machine& server, const SqlDialect& dialect, const Names& names)
@@ -59,6 +62,7 @@ void SqlSource::read(DatabaseReading& reading) {
   Fetched fetched = Fetched::kOutdated;
   for (int fetches = 0, failures = 0; fetches < kMaxSqlFetches; ++fetches) {
     rows.clear();
+    if (reading.is_baseline && fetches > 0 && catalog_) log_large_tables();
     fetched = catalog_ || list_tables() ? fetch_all(rows) : Fetched::kFailed;
     if (fetched == Fetched::kAll || (fetched == Fetched::kFailed && ++failures == 2)) break;
     if (fetched == Fetched::kFailed) catalog_.reset();
@@ -69,17 +73,12 @@ void SqlSource::read(DatabaseReading& reading) {
     fetch_each(reading);
   } else {
     catalog_.reset();
-    reading.rows[role_] = {kUnreadRow};
-    reading.notes.insert(
-        fmt::format("The tables of {} could not be read: {}", prefix_, client_.complaint()));
-    return;
+    return reading.mark_unread(role_, client_.complaint());
   }
   for (const SqlTable& table : catalog_->tables) {
     for (const SqlColumn& column : table.columns) {
       if (column.is_generated) reading.generated_columns.insert(table.subject + "." + column.name);
     }
-    if (counted_.contains(table.subject))
-      reading.notes.insert(note_on_counted_table(table.subject));
   }
 }
 
@@ -91,7 +90,8 @@ void SqlSource::skip_ids(uint32_t count) {
     query.replace(at, kCount.size(), std::to_string(count));
   Lines statements = ask(query);
   for (const SqlTable& table : catalog_->counters) {
-    statements.push_back(fmt::format("UPDATE {0} SET {1} = {1} + {2};", name_in_sql(table),
+    statements.push_back(fmt::format("UPDATE {0} SET {1} = {1} + {2};",
+                                     name_in_sql(table, dialect_.quote),
                                      sql_quoted(table.columns[0].name, dialect_.quote), count));
   }
   std::string script;
@@ -149,20 +149,32 @@ void SqlSource::fetch_each(DatabaseReading& reading) {
       reading.rows.merge(rows);
       continue;
     }
-    reading.rows[subject] = {kUnreadRow};
-    reading.notes.insert(fmt::format("{} could not be read: {}", subject, client_.complaint()));
+    reading.mark_unread(subject, client_.complaint());
   }
 }
 
-std::string SqlSource::name_in_sql(const SqlTable& table) const {
-  return sql_quoted(table.schema, dialect_.quote) + "." + sql_quoted(table.name, dialect_.quote);
+// A table that refuses its triggers, for example because it is locked, is read whole.
+void SqlSource::log_large_tables() {
+  std::string script;
+  for (const SqlTable& table : catalog_->tables) {
+    if (large_.contains(table.subject) && !table.is_logged && !table.evades_triggers)
+      script += dialect_.add_triggers(table, key_in_log(table));
+  }
+  if (script.empty()) return;
+  ask(sql_script("log", dialect_) + script);
+  catalog_.reset();
 }
 
 std::string SqlSource::query_of(size_t table) const {
   const SqlTable& wanted = catalog_->tables[table];
-  return fmt::format("(SELECT CONCAT('{} ', {}) FROM {} AS t LIMIT {})", table,
-                     counted_.contains(wanted.subject) ? "COUNT(*)" : dialect_.row_as_json(wanted),
-                     name_in_sql(wanted), kMaxComparedRows + 1);
+  if (wanted.is_logged) {
+    return fmt::format("(SELECT CONCAT('{} ', entry) FROM seedbed.changes WHERE subject = {})",
+                       table, key_in_log(wanted));
+  }
+  return fmt::format(
+      "(SELECT CONCAT('{} ', {}) FROM {} AS t{})", table, dialect_.row_as_json(wanted),
+      name_in_sql(wanted, dialect_.quote),
+      large_.contains(wanted.subject) ? "" : fmt::format(" LIMIT {}", kMaxRowsOfSmallTable + 1));
 }
 
 SqlSource::Fetched SqlSource::take_rows(const Lines& lines, DatabaseRows& rows) {
@@ -174,10 +186,9 @@ SqlSource::Fetched SqlSource::take_rows(const Lines& lines, DatabaseRows& rows) 
     const size_t blank = line.find(' ');
     if (table >= catalog_->tables.size() || blank == std::string::npos) continue;
     const std::string& subject = catalog_->tables[table].subject;
-    std::string row = line.substr(blank + 1);
     std::multiset<std::string>& of_table = rows[subject];
-    of_table.insert(row.starts_with('{') ? std::move(row) : row_of_count(row));
-    if (of_table.size() <= kMaxComparedRows || !counted_.insert(subject).second) continue;
+    of_table.insert(line.substr(blank + 1));
+    if (of_table.size() <= kMaxRowsOfSmallTable || !large_.insert(subject).second) continue;
     is_prepared_ = false;
     fetched = Fetched::kOutdated;
   }

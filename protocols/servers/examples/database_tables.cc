@@ -33,9 +33,12 @@ bool listed_flag(const programs::Json& entry, const std::string& name) {
   return value.is_boolean() ? value.get<bool>() : value == 1;
 }
 
-void add_listed_column(const programs::Json& entry, const std::string& prefix,
-                       ListedTable& listed) {
+void add_listed_entry(const programs::Json& entry, const std::string& prefix, ListedTable& listed) {
   SqlTable& table = listed.table;
+  listed.is_no_table |= listed_flag(entry, "is_no_table");
+  table.is_logged |= listed_flag(entry, "is_logged");
+  table.evades_triggers |= listed_flag(entry, "evades_triggers");
+  if (!entry.contains("column")) return;
   table.schema = listed_text(entry, "schema");
   table.name = listed_text(entry, "table");
   table.subject = prefix + (listed_flag(entry, "is_default_schema") ? "" : "." + table.schema) +
@@ -45,7 +48,6 @@ void add_listed_column(const programs::Json& entry, const std::string& prefix,
                            .is_text = listed_flag(entry, "is_text"),
                            .is_generated = listed_flag(entry, "is_generated")});
   if (listed_flag(entry, "is_key")) listed.key.push_back(table.columns.back().name);
-  listed.is_no_table |= listed_flag(entry, "is_no_table");
 }
 
 void add_listed_table(ListedTable listed, SqlCatalog& catalog) {
@@ -79,12 +81,13 @@ std::optional<SqlCatalog> catalog_of(const std::vector<std::string>& lines,
     is_complete |= listed_flag(entry, "is_complete");
     if (entry.contains("database")) catalog.other_databases.insert(listed_text(entry, "database"));
     if (!entry.contains("table")) continue;
-    add_listed_column(entry, prefix,
-                      tables[{listed_text(entry, "schema"), listed_text(entry, "table")}]);
+    add_listed_entry(entry, prefix,
+                     tables[{listed_text(entry, "schema"), listed_text(entry, "table")}]);
   }
   if (!is_complete) return std::nullopt;
   for (auto& [name, listed] : tables) {
-    if (!listed.is_no_table) add_listed_table(std::move(listed), catalog);
+    if (!listed.is_no_table && !listed.table.columns.empty())
+      add_listed_table(std::move(listed), catalog);
   }
   return catalog;
 }

@@ -20,6 +20,8 @@ struct SqlTable {
   std::string name;
   std::string subject;
   std::vector<SqlColumn> columns;  // sorted by name
+  bool is_logged = false;          // Seedbed's triggers log its changes
+  bool evades_triggers = false;    // they would miss some, or log some that are rolled back
 };
 
 struct SqlCatalog {

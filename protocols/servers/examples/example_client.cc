@@ -65,7 +65,7 @@ class ExampleClient final : public Process {
     announce_when_ready(machine_, nullptr);
     machine_.shared().phase->await_end();
     sender_.emplace(machine_);
-    databases_->read(env_);   // starts their clients
+    databases_->read();       // starts their clients
     env_.sleep(kOriginStep);  // a search sees nothing of the run before the origin
     pause_after_stage(0);
     if (feed_->sends_each_once || (!feed_->trial && !examples_.has_trial())) {
@@ -123,7 +123,7 @@ class ExampleClient final : public Process {
   }
 
   void run_trial() {
-    if (trial().skips_ids_at_start()) databases_->skip_ids(trial().skipped_ids(), env_);
+    if (trial().skips_ids_at_start()) databases_->skip_ids(trial().skipped_ids());
     int stage = 0;
     while (stage < trial().before_size()) {
       const std::optional<Reply> reply = send_and_capture(trial().before(stage));
@@ -132,12 +132,13 @@ class ExampleClient final : public Process {
     }
     await_listening_services();
     env_.sleep(kRestBeforeTest);
-    const DatabaseReader::Rows rows = databases_->read(env_);
+    const DatabaseReader::Rows rows = databases_->read();
     const std::vector<examples::Record> accepted = traffic_.accepted_outside();
+    for (auto& [node, state] : machine_.shared().nodes) state.has_stored = false;
     pause_after_stage(stage + 1);
 
     env_.sleep(trial().delay_ms() * 1ms);
-    if (trial().skipped_ids() > 0) databases_->skip_ids(trial().skipped_ids(), env_);
+    if (trial().skipped_ids() > 0) databases_->skip_ids(trial().skipped_ids());
     traffic_.begin_test(trial(), env_);
     send_tested_requests();
     traffic_.await_silence();
@@ -266,6 +267,8 @@ class ExampleClient final : public Process {
     answer.set_request(tested.position);
     answer.set_status(reply.status());
     answer.set_text(programs::one_line(reply.body(), kMaxShownBodyBytes));
+    // After a redirect, the body is that of a later read, which may show any moment.
+    if (examples::is_redirect(reply.status())) reply.clear_body();
     for (examples::Record& record : examples::records_of_reply(request.name(), reply))
       *answer.add_record() = std::move(record);
     tell_step(env_, fmt::format("{} gets {}: {}", examples::letter_of(tested.position),
@@ -279,7 +282,7 @@ class ExampleClient final : public Process {
     const auto add = [&](const std::vector<examples::Record>& records) {
       outcome.mutable_record()->Add(records.begin(), records.end());
     };
-    add(databases_->changes_since(rows, env_));
+    add(databases_->changes_since(rows));
     add(examples::changes_between(accepted_before, traffic_.accepted_outside()));
     if (!trial().read().empty()) await_restarts();
     for (const Request& read : trial().read()) {
@@ -291,7 +294,9 @@ class ExampleClient final : public Process {
         await_restarts();
         reply = send_and_capture(read);
       }
-      if (reply) add(examples::records_of_reply(read.name(), *reply));
+      if (!reply) continue;
+      add(examples::records_of_reply(read.name(), *reply));
+      if (reply->is_cut() && !examples::is_page(*reply)) result().add_cut_read(read.name());
     }
     describe_trial();
     examples::Look look;
@@ -304,7 +309,8 @@ class ExampleClient final : public Process {
       examples::Message& message = *result().add_message();
       message.set_peer(role_name(seen.peer));
       message.set_text(seen.text);
-      message.set_has_known_effect(databases_->knows(seen.peer) ||
+      message.set_is_to_database(databases_->knows(seen.peer));
+      message.set_has_known_effect(message.is_to_database() ||
                                    std::ranges::count(examples_.outside_role(), message.peer()) >
                                        0);
     }
@@ -312,10 +318,18 @@ class ExampleClient final : public Process {
     result().set_lacks_rows(!databases_->is_complete());
     for (const auto& [node, state] : machine_.shared().nodes) {
       if (state.exits_under_control > 0) result().add_restarted(role_name(node));
+      if (state.has_stored && !databases_->knows(node))
+        result().add_unseen_change("the disk of " + role_name(node));
     }
     for (const std::string& column : databases_->generated_columns())
       result().add_generated_column(column);
-    for (const std::string& note : databases_->notes()) result().add_note(note);
+    for (const std::string& change : databases_->unseen_changes())
+      result().add_unseen_change(change);
+    for (const auto& [subject, why] : databases_->unread()) {
+      examples::Unread& unread = *result().add_unread();
+      unread.set_subject(subject);
+      unread.set_why(why);
+    }
   }
 
   // Nothing if the request lacks a variable.

@@ -63,6 +63,7 @@ uint64_t RequestSender::begin(const examples::Request& request, NodeId server,
                   {"timeout", kReplyTimeoutSeconds},
                   {"session", std::to_string(request.session())},
                   {"keeps_cookies", new_cookies == NewCookies::kKept},
+                  {"follows_redirects", request.follows_redirects()},
                   {"method", request.method()},
                   {"host", host},
                   {"target", revealed(request.target())},
@@ -84,6 +85,8 @@ void RequestSender::take_line(std::string_view line) {
   result.was_sent = given.value("was_sent", false);
   result.reply.set_status(given.value("status", 0));
   result.reply.set_body(from_hexadecimal(given.value("body", "")));
+  result.reply.set_is_cut(given.value("is_cut", false));
+  result.reply.set_is_endless(given.value("is_endless", false));
   if (examples::is_success(result.reply.status()) &&
       examples::is_error_of_call(result.reply.body()))
     result.reply.set_status(result.reply.status() + examples::kWithErrors);

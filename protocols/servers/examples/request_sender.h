@@ -28,7 +28,7 @@ class RequestSender {
   enum class NewCookies { kKept, kIgnored };
   uint64_t begin(const examples::Request& request, NodeId server, NewCookies new_cookies);
   bool is_answered(uint64_t id) const { return results_.contains(id); }
-  // Blocks until the reply has come, or a minute has passed without a byte of it.
+  // Blocks until the reply has come, or has had a minute to do so.
   Result await(uint64_t id);
 
  private:

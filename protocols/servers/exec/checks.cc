@@ -39,10 +39,12 @@ class ExecCheck final : public Checker {
         "the command {}{}{}", breakdown->command.empty() ? "" : "`" + breakdown->command + "` ",
         breakdown->what, breakdown->due.empty() ? "" : ": " + breakdown->due);
     constexpr size_t kQuotedBytes = 4096;
-    breakdown->output = output_.last(kQuotedBytes);
+    const bool is_of_thread = breakdown->cause == Cause::kPanic;
+    if (!is_of_thread) breakdown->output = output_.last(kQuotedBytes);
     Diagnosis diagnosis{.cause = breakdown->cause,
                         .output = stderr_summary(breakdown->output),
                         .process_end = breakdown->process_end};
+    if (is_of_thread) programs::read_crash_report(breakdown->output, diagnosis);
     if (!diagnosis.process_end.empty()) programs::read_crash_report(output_.last(), diagnosis);
     if (!diagnosis.process_end.empty()) read_test_report(test_report_, diagnosis);
     conclude(is_tested ? CheckStatus::kViolation : CheckStatus::kInconclusive, message,

@@ -9,6 +9,7 @@
 #include "protocols/servers/exec/runner_link.h"
 #include "protocols/servers/exec/start_pause.h"
 #include "protocols/servers/servers.pb.h"
+#include "sim/os/process/runtimes.h"
 #include "sim/os/supervisor/deadlock.h"
 #include "sim/programs/node/machine.h"
 #include "sim/programs/node/node_setup.h"
@@ -47,14 +48,23 @@ class ExecHost final : public Process {
     machine_.wait_until([this] { return job_->has_ended; }, kTimeToKill);
     emit(exec_names::kExit, *job_->status, "");
     if (runner_) runner_->conclude(machine_, job_->succeeded());
-    if (!job_->succeeded())
-      machine_.break_down({.cause = Cause::kExit,
-                           .what = guest::describe_status(*job_->status),
-                           .process_end = guest::process_end_of(job_->status)});
+    judge_end();
     machine_.end_run();
   }
 
  private:
+  void judge_end() {
+    const std::string end = guest::describe_status(*job_->status);
+    if (!job_->succeeded() && lacks_module(job_->output_summary()))
+      machine_.break_down(programs::not_tested(end + ". It needs a module that is not installed"));
+    if (!job_->succeeded())
+      machine_.break_down(
+          {.cause = Cause::kExit, .what = end, .process_end = guest::process_end_of(job_->status)});
+    const programs::SharedRun& run = machine_.shared();
+    if (job_->thread_exceptions.has_report() && !run.has_had_fault && !run.options.restarts_on_exit)
+      machine_.break_down(programs::ended_thread(job_->thread_exceptions.take_report()));
+  }
+
   void start_command() {
     programs::JobOptions job = job_of_role(machine_, machine_.plan().command.line);
     job.input = options_.input();

@@ -8,6 +8,10 @@
 
 #include "protocols/servers/servers.pb.h"
 #include "sim/check/payload.h"
+#include "sim/core/check.h"
+#include "sim/core/guard.h"
+#include "sim/core/join.h"
+#include "sim/core/utf8.h"
 #include "sim/programs/checks/records_view.h"
 #include "sim/programs/node/log_limits.h"
 #include "sim/programs/records/values.h"
@@ -18,9 +22,20 @@
 namespace seedbed::servers {
 namespace {
 
-constexpr char kCutLinesProbe[] = "servers.cut_log_line";
 // A pattern that matches this note of Seedbed's can fail although the program prints nothing.
 constexpr char kNoteOfExit[] = "(the program exited with status 1, and restarts in 100 ms)";
+
+// A long line is shown from shortly before its first match.
+std::string part_with_match(std::string_view line, const RE2& pattern) {
+  constexpr size_t kContextBytes = 80;
+  re2::StringPiece match;
+  CHECK(pattern.Match({line.data(), line.size()}, 0, line.size(), RE2::UNANCHORED, &match, 1));
+  const auto offset = static_cast<size_t>(match.data() - line.data());
+  if (offset + match.size() <= programs::kMaxLogLineBytes || offset <= kContextBytes)
+    return programs::one_line(line, programs::kMaxLogLineBytes);
+  const size_t begin = start_of_character(line, offset - kContextBytes);
+  return ".." + programs::one_line(line.substr(begin), 3 * kContextBytes);
+}
 
 class LogsCheck final : public programs::RecordsCheck {
  public:
@@ -43,15 +58,12 @@ class LogsCheck final : public programs::RecordsCheck {
     const auto* line = payload_as<world::LogLine>(event);
     const run::Role* role = role_of(*run().setup().scenario, event.node);
     if (line == nullptr || role == nullptr) return;
-    bool is_watched = false;
     for (Rule& rule : rules_) {
       const bool applies = rule.role.empty() || rule.role == role->name();
       note_near_match(rule, applies, role->name(), line->text());
-      if (!applies) continue;
-      is_watched = true;
-      if (rule.result.status != CheckStatus::kViolation) judge(rule, event, line->text());
+      if (applies && rule.result.status != CheckStatus::kViolation)
+        judge(rule, event, line->text());
     }
-    if (is_watched && programs::may_be_cut(line->text())) ++cut_lines_;
   }
 
   // The pattern that occurred first comes first, because it is nearest to the mistake.
@@ -61,11 +73,6 @@ class LogsCheck final : public programs::RecordsCheck {
     for (const Rule& rule : rules_) all.push_back(rule.result);
     std::ranges::stable_sort(all, {}, &CheckResult::event);
     return all;
-  }
-
-  std::vector<std::pair<std::string, uint64_t>> goals() const override {
-    if (cut_lines_ == 0) return {};
-    return {{kCutLinesProbe, cut_lines_}};
   }
 
   Tally gap_signs() const override {
@@ -105,18 +112,18 @@ class LogsCheck final : public programs::RecordsCheck {
       result.message = fmt::format("a part of the log of {} was not searched {}",
                                    run().name_with_role(event.node), line);
     } else if (RE2::PartialMatch(line, *rule.pattern)) {
+      const std::string shown = part_with_match(line, *rule.pattern);
       result.status = CheckStatus::kViolation;
-      result.message = fmt::format("{} logged: {}", run().name_with_role(event.node), line);
+      result.message = fmt::format("{} logged: {}", run().name_with_role(event.node), shown);
       result.event = event.index;
-      result.facts = {fact(event, "logs: " + line)};
+      result.facts = {fact(event, "logs: " + shown)};
       result.contrast.diagnosis = {
-          .cause = Cause::kLogged, .role = run().role(event.node), .output = line};
+          .cause = Cause::kLogged, .role = run().role(event.node), .output = shown};
     }
   }
 
   std::vector<Rule> rules_;
   RunEvidence near_matches_;
-  uint64_t cut_lines_ = 0;
 };
 
 }  // namespace
@@ -129,12 +136,18 @@ CheckSpec check_of_logs() {
           }};
 }
 
-ProbeSpec probe_of_cut_lines() {
-  return {kCutLinesProbe,
-          fmt::format("Some lines of the logs were cut after {} bytes, and never_logged did not "
-                      "search the rest.",
-                      programs::kMaxLogLineBytes),
-          true};
+std::function<bool(std::string_view line)> filter_of_sought_lines(const Setup& setup) {
+  std::vector<std::string> patterns;
+  for (const wire::LogPattern& given : setup.options_as<wire::Options>().never_logged())
+    patterns.push_back("(?:" + given.pattern() + ")");
+  if (patterns.empty()) return {};
+  return [any = join_with(patterns, "|"),
+          compiled = std::shared_ptr<RE2>()](std::string_view line) mutable {
+    const ChildDoor door;  // RE2 takes locks
+    if (compiled == nullptr) compiled = std::make_shared<RE2>(any, RE2::Quiet);
+    // Patterns that cannot be joined, such as two with the same name of a group, keep each line.
+    return !compiled->ok() || RE2::PartialMatch({line.data(), line.size()}, *compiled);
+  };
 }
 
 std::optional<Objection> objection_to_log_patterns(const Setup& setup) {

@@ -80,6 +80,7 @@ std::string_view sentence_of(std::string_view condition) {
 void leave(int signal, siginfo_t* info, void*) {
   const std::string_view text = last_words(signal, *info);
   const RunArena::Outside outside;  // also disables the guard
+  if (is_limit_of_processor_time(signal, *info)) _exit(kOutOfTimeStatus);
   if (signal != SIGXCPU && has_run_out_of_memory()) _exit(kOutOfMemoryStatus);
   if (!text.empty() && last_check == nullptr) {  // a failed CHECK prints its own message
     [[maybe_unused]] ssize_t ignored = write(STDERR_FILENO, text.data(), text.size());

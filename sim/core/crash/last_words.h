@@ -19,6 +19,13 @@ namespace seedbed {
 // run.
 std::string_view last_words(int signal, const siginfo_t& info);
 
+// True for the SIGXCPU with which the kernel enforces `ulimit -t`. TurnWatch raises its own.
+inline bool is_limit_of_processor_time(int signal, const siginfo_t& info) {
+  return signal == SIGXCPU && info.si_code != SI_TKILL;
+}
+// The exit status with which a child process tells its parent of that limit.
+inline constexpr int kOutOfTimeStatus = 113;
+
 // For child processes: installs handlers that print the diagnostic of a fatal signal to stderr, and
 // then let the signal end the process. If memory has run out, it exits with kOutOfMemoryStatus.
 void leave_last_words();

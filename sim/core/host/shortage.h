@@ -26,6 +26,7 @@ enum class Shortage : uint8_t {
   kDescriptors,
   kProcesses,
   kMemory,
+  kProcessorTime,
   kKilled,
   kNotPacked,  // the host is a bundle
 };
@@ -47,6 +48,8 @@ constexpr const char* describe_shortage(Shortage shortage) {
              "limit, or use fewer --workers)";
     case Shortage::kMemory:
       return "the host refused memory (raise ulimit -v and ulimit -d, or use fewer --workers)";
+    case Shortage::kProcessorTime:
+      return "a process reached the host's limit of processor time (raise ulimit -t)";
     case Shortage::kKilled:
       return "a process was killed from outside, as when the host runs out of memory (give the "
              "machine or container more, or use fewer --workers)";

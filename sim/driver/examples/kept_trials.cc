@@ -53,6 +53,7 @@ std::string why_trial_is_undecided(const WatchedSearch& search) {
     return "its requests no longer succeed, so the trials show nothing: " +
            join_with(summary.never_succeeded(), "; ");
   }
+  if (!summary.gap().empty()) return summary.gap(0).cause();
   if (summary.is_complete()) return "";
   return "not all trials of its requests could be made" +
          (summary.note().empty() ? "" : ": " + join_with(summary.note(), "; "));

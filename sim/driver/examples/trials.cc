@@ -40,6 +40,13 @@ void copy_summary(const WatchedSearch& watched, explore::ExampleSearch& search) 
   *search.mutable_note() = summary.note();
   *search.mutable_noticed() = summary.noticed();
   *search.mutable_unnoticed() = summary.unnoticed();
+  for (const examples::SearchGap& gap : summary.gap()) {
+    explore::ExampleGap& copy = *search.add_gap();
+    copy.set_kind(gap.kind());
+    copy.set_subject(gap.subject());
+    copy.set_cause(gap.cause());
+    copy.set_remedy(gap.remedy());
+  }
   search.mutable_left_out()->Add(watched.left_out.begin(), watched.left_out.end());
   search.set_core_ns(static_cast<uint64_t>(watched.used.count()));
   if (!summary.is_complete()) search.set_last_work(watched.work);
@@ -52,6 +59,8 @@ explore::ExampleFinding& add_confirmed(const Reproducer& recorded, uint64_t tria
   const uint64_t earlier = search.finding().empty() ? 0 : search.finding().rbegin()->trial();
   explore::ExampleFinding& finding = *search.add_finding();
   if (has_trial(recorded.scenario)) finding.set_trial(std::max(trials, earlier + 1));
+  finding.set_is_only_in_rows(
+      examples::examples_of(recorded.scenario)->trial().differs_only_in_rows());
   explore::Report& report = *finding.mutable_report();
   report.set_verdict(static_cast<uint32_t>(*ending_named(recorded.verdict)));
   report.set_check(recorded.check);
@@ -108,7 +117,9 @@ explore::ExampleSearch search_examples(const Scenario& scenario,
         records_tests ? examples::with_requests_of_tests(resolved, options.seed) : resolved);
   };
   job.goes_on = [&](const WatchedSearch&) {
-    if (options.fail_fast && !search.finding().empty()) return false;
+    if (options.fail_fast &&
+        !std::ranges::all_of(search.finding(), &explore::ExampleFinding::is_only_in_rows))
+      return false;
     search.set_is_out_of_time(options.time &&
                               std::chrono::steady_clock::now() - begin >= *options.time);
     return !search.is_out_of_time();

@@ -128,10 +128,11 @@ const runners::TestRunner& test_runner_for(const runners::SuiteRequest& request,
                                            std::string_view name) {
   const runners::TestRunner* const found =
       name.empty() ? runners::runner_of(request) : runners::runner_named(name);
-  if (found != nullptr) return *found;
+  if (found != nullptr && found->list != nullptr) return *found;
   std::vector<std::string_view> names;
   std::vector<std::string_view> commands;
   for (const runners::TestRunner& runner : runners::all_runners()) {
+    if (runner.list == nullptr) continue;
     names.push_back(runner.name);
     commands.push_back(runner.commands);
   }

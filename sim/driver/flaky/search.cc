@@ -473,7 +473,8 @@ CommandResult run_command_once(const Scenario& scenario, uint64_t seed, const ru
   report.outcome = classify(result.verdict);
   if (report.outcome == SearchOutcome::kFinding) report.failing_seeds = {seed};
   if (result.verdict != Verdict::kPass &&
-      (result.reason_check != exec_names::kSucceeds || was_starved(result)))
+      (result.reason_check != exec_names::kSucceeds || result.diagnosis.process_end.empty() ||
+       result.verdict == Verdict::kInconclusive))
     report.headline = result.reason;
   note_limitations(report, scenario, result.probes);
   return report;

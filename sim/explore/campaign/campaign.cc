@@ -26,8 +26,10 @@
 #include <utility>
 
 #include "sim/core/check.h"
+#include "sim/core/crash/last_words.h"
 #include "sim/core/host/out_of_memory.h"
 #include "sim/explore/campaign/channel.h"
+#include "sim/explore/campaign/fresh_process.h"
 #include "sim/explore/campaign/ledger.h"
 #include "sim/explore/campaign/reports.h"
 #include "sim/explore/campaign/worker.h"
@@ -96,7 +98,7 @@ class Campaign {
   [[noreturn]] void become_worker(const Worker& worker, int pipe);
   void wait_for_reports();
   void take_reports(Worker& worker);
-  void record(const explore::Report& report);
+  void record(const explore::Report& report, bool is_withdrawn);
   void record(RunRecord run, bool is_hosts_trouble);
   void spend(std::chrono::nanoseconds core_time);
   void keep_results();
@@ -115,6 +117,7 @@ class Campaign {
   std::vector<Worker> workers_;
   CampaignLedger ledger_;
   CampaignResult& result_;  // the ledger's
+  FreshProcess fresh_process_{options_};
   RealClock::time_point begin_ = RealClock::now();
   RealClock::time_point kept_ = begin_;
   RealClock::time_point memory_seen_ = begin_;
@@ -153,16 +156,28 @@ std::chrono::milliseconds sample_period(std::chrono::milliseconds run_timeout) {
   return std::clamp(run_timeout / 50, UsageClock::kUsualPeriod, std::chrono::milliseconds(500));
 }
 
+std::chrono::nanoseconds time_in(const rusage& usage) {
+  return std::chrono::seconds(usage.ru_utime.tv_sec + usage.ru_stime.tv_sec) +
+         std::chrono::microseconds(usage.ru_utime.tv_usec + usage.ru_stime.tv_usec);
+}
+
 // The processor time of the job that a worker died in. `usage` lacks the programs that were alive.
 std::chrono::nanoseconds time_of_last_job(const Worker& worker, const rusage& usage) {
-  const std::chrono::nanoseconds reaped =
-      std::chrono::seconds(usage.ru_utime.tv_sec + usage.ru_stime.tv_sec) +
-      std::chrono::microseconds(usage.ru_utime.tv_usec + usage.ru_stime.tv_usec);
-  return std::max({reaped, worker.sampled, worker.reported}) - worker.reported;
+  return std::max({time_in(usage), worker.sampled, worker.reported}) - worker.reported;
 }
 
 bool has_met_limit_of_memory(int status) {
   return WIFEXITED(status) && WEXITSTATUS(status) == kOutOfMemoryStatus && has_limit_of_memory();
+}
+
+// At the hard limit the kernel sends SIGKILL. It counts in ticks, so `usage` may be a little lower.
+bool has_met_limit_of_time(int status, const rusage& usage) {
+  if (WIFEXITED(status))
+    return WEXITSTATUS(status) == kOutOfTimeStatus && host_has_limit(RLIMIT_CPU);
+  rlimit limit{};
+  return WTERMSIG(status) == SIGKILL && getrlimit(RLIMIT_CPU, &limit) == 0 &&
+         limit.rlim_max != RLIM_INFINITY &&
+         time_in(usage) + 200ms >= std::chrono::seconds(limit.rlim_max);
 }
 
 void Campaign::start(Worker& worker) {
@@ -236,7 +251,7 @@ void Campaign::take_reports(Worker& worker) {
     } else if (report.finished()) {
       worker.job.reset();
       worker.reported += std::chrono::nanoseconds(report.core_ns());
-      record(report);
+      record(report, /*is_withdrawn=*/fresh_process_.withdraws(report));
     } else {
       worker.job = report.job();
       worker.announcement = std::move(report);
@@ -246,7 +261,7 @@ void Campaign::take_reports(Worker& worker) {
   if (!open) bury(worker);
 }
 
-void Campaign::record(const explore::Report& report) {
+void Campaign::record(const explore::Report& report, bool is_withdrawn) {
   const Job job = job_of(options_, report.job());
   if (options_.extremes) merge(result_.extremes[job.scenario], extremes_from(report.extreme()));
   LeastServed& least = result_.least_served[job.scenario];
@@ -265,7 +280,8 @@ void Campaign::record(const explore::Report& report) {
     result_.first_broken = std::min(result_.first_broken.value_or(UINT64_MAX), job.seed);
     shared_->stop.store(true);
   }
-  record(record_of(options_, report), lies_with_host(from_wire(report.diagnosis()).cause));
+  record(record_of(options_, report),
+         is_withdrawn || lies_with_host(from_wire(report.diagnosis()).cause));
 }
 
 void Campaign::spend(std::chrono::nanoseconds core_time) {
@@ -322,7 +338,7 @@ void Campaign::bury(Worker& worker) {
   }
   const bool in_a_run = worker.job.has_value();
   if (in_a_run && !giving_up_) record_death(worker, status, usage);
-  const bool again = in_a_run || worker.unreadable;
+  const bool again = in_a_run || worker.unreadable || has_met_limit_of_time(status, usage);
   if (!again && !giving_up_ && !(WIFEXITED(status) && WEXITSTATUS(status) == 0)) {
     if (has_met_limit_of_memory(status))
       throw HostExhausted(kOutOfMemoryMessage, Shortage::kMemory);
@@ -340,7 +356,8 @@ void Campaign::record_death(const Worker& worker, int status, const rusage& usag
   // The code under test may raise SIGKILL itself.
   const bool was_killed = !worker.ended && WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL &&
                           out_of_memory_kills() > worker.kills_before;
-  const bool ran_out = was_killed || has_met_limit_of_memory(status);
+  const bool is_out_of_time = !worker.ended && has_met_limit_of_time(status, usage);
+  const bool ran_out = was_killed || is_out_of_time || has_met_limit_of_memory(status);
   const Ending ending = ran_out ? ending_of(Verdict::kInconclusive)
                                 : worker.ended.value_or(stuck ? Ending::kHang : Ending::kCrash);
   const std::string said = last_line(worker.output);
@@ -353,9 +370,10 @@ void Campaign::record_death(const Worker& worker, int status, const rusage& usag
     message = fmt::format("the run was still going after {} s", seconds);
   } else if (has_met_limit_of_memory(status)) {
     message = kOutOfMemoryMessage;
-  } else if (was_killed) {
-    message =
-        fmt::format("the run was cut short, because {}", describe_shortage(Shortage::kKilled));
+  } else if (was_killed || is_out_of_time) {
+    message = fmt::format(
+        "the run was cut short, because {}",
+        describe_shortage(is_out_of_time ? Shortage::kProcessorTime : Shortage::kKilled));
   } else if (is_hosts_trouble) {
     message = fmt::format(
         "the run got too little processor time in {:g} s of real time (the machine is too busy; "

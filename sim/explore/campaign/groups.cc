@@ -85,7 +85,8 @@ std::vector<Group> group_findings(const std::vector<CampaignFinding>& findings,
     result.push_back(std::move(group));
   }
   std::stable_sort(result.begin(), result.end(), [](const Group& a, const Group& b) {
-    return std::tuple(b.count, a.first->seed) < std::tuple(a.count, b.first->seed);
+    return std::tuple(a.first->is_only_in_rows, b.count, a.first->seed) <
+           std::tuple(b.first->is_only_in_rows, a.count, b.first->seed);
   });
   return result;
 }

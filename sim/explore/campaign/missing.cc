@@ -113,13 +113,12 @@ void miss_failed(const Scenario& scenario, const ScenarioTotals& totals, std::ve
         reasons[reason] += count;
     }
     if (reasons.empty()) continue;
-    gaps.push_back({.kind = Gap::Kind::kNoFault,
-                    .subject = fault,
-                    .cause = fmt::format("the fault {} was tried, and never succeeded: {}", fault,
-                                         commonest_text(reasons).first),
-                    .remedy = fmt::format("Repair its command or its pattern. If that is intended, "
-                                          "add expect {{ gap: \"no_fault:{}\" }}",
-                                          fault)});
+    gaps.push_back(
+        with_way_to_declare({.kind = Gap::Kind::kNoFault,
+                             .subject = fault,
+                             .cause = fmt::format("the fault {} was tried, and never succeeded: {}",
+                                                  fault, commonest_text(reasons).first),
+                             .remedy = "Repair its command or its pattern"}));
   }
 }
 

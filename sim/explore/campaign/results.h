@@ -41,6 +41,8 @@ struct CampaignFinding {
   // The reproducer of a seed of programs that was run twice, which spares a third run.
   // Or that of an explorer's trial, once `reproducer` has been shrunk.
   std::string recording{};
+  // Of example requests: no user can see the difference, so it is reported after the others.
+  bool is_only_in_rows = false;
 };
 
 // One run of a campaign.

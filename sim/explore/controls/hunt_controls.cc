@@ -122,12 +122,11 @@ void add_gaps_of_controls(const ControlRecords& records, const Scenario& scenari
     const Gap::Kind kind = record.control() == ControlRecord::ROLLBACK
                                ? Gap::Kind::kUnnoticedRollback
                                : Gap::Kind::kUnnoticedOutage;
-    result.add_gap({.kind = kind,
-                    .scenario = scenario.name,
-                    .cause = record.cause(),
-                    .output = record.output(),
-                    .remedy = fmt::format("{}. If that is intended, add expect {{ gap: \"{}\" }}",
-                                          record.remedy(), to_string(kind))});
+    result.add_gap(with_way_to_declare({.kind = kind,
+                                        .scenario = scenario.name,
+                                        .cause = record.cause(),
+                                        .output = record.output(),
+                                        .remedy = record.remedy()}));
   }
 }
 

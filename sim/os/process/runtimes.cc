@@ -29,6 +29,7 @@ constexpr KnownRuntime kKnownRuntimes[] = {
      .compiler_threads = {"C1 CompilerThre", "C2 CompilerThre", "JVMCI-native Co"},
      .panic_prefixes = {"Exception in thread "},
      .prints_stacks_on_quit = true,
+     .missing_module_phrases = {"java.lang.ClassNotFoundException: "},
      .code = KnownRuntime::Code::kNoStalls,
      .is_interpreter = true,
      .library_folders = "jvm|*jdk*/lib"},
@@ -39,6 +40,7 @@ constexpr KnownRuntime kKnownRuntimes[] = {
      .routine_calls = {"io_uring_setup", kIpv6Probe},
      .has_unnamed_compilers = true,
      .panic_prefixes = {"FATAL ERROR: "},
+     .missing_module_phrases = {"MODULE_NOT_FOUND", "Error: Cannot find module '"},
      .code = KnownRuntime::Code::kNoBreakpoints,
      .is_interpreter = true},
     {.name = "CPython",
@@ -51,6 +53,8 @@ constexpr KnownRuntime kKnownRuntimes[] = {
      .routine_calls = {kIpv6Probe},
      .switch_interval = std::chrono::milliseconds(5),
      .panic_prefixes = {"Fatal Python error: "},
+     .missing_module_phrases = {"ModuleNotFoundError: No module named ", "python: No module named ",
+                                "python3: No module named "},
      .is_interpreter = true,
      .library_folders = "lib?(64)/python[0-9]*"},
     {.name = "Rust",
@@ -69,6 +73,7 @@ constexpr KnownRuntime kKnownRuntimes[] = {
      .functions = {"perl_run", "ruby_run_node", "php_module_startup", "Tcl_MainEx", "mono_main",
                    "pypy_main_startup", "erl_start"},
      .entry_points = {"perl_run", "ruby_run_node", "Tcl_MainEx", "pypy_main_startup"},
+     .missing_module_phrases = {"cannot load such file -- ", " in @INC (you may need to install"},
      .is_interpreter = true,
      .library_folders = "lib/ruby"}};
 
@@ -89,6 +94,15 @@ std::span<const KnownRuntime> known_runtimes() { return kKnownRuntimes; }
 const KnownRuntime& go_runtime() {
   static_assert(kKnownRuntimes[0].name == "Go");
   return kKnownRuntimes[0];
+}
+
+bool lacks_module(std::string_view last_lines) {
+  const auto occurs = [&](std::string_view phrase) {
+    return last_lines.find(phrase) != std::string_view::npos;
+  };
+  return std::ranges::any_of(kKnownRuntimes, [&](const KnownRuntime& row) {
+    return std::ranges::any_of(row.missing_module_phrases, occurs);
+  });
 }
 
 bool may_be_routine(std::string_view call) {

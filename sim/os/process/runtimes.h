@@ -74,6 +74,7 @@ struct KnownRuntime {
   Names panic_phrases = {};   // anywhere in a line
   int panic_status = 0;       // of the exit after a panic; 0 if it has none of its own
   bool prints_stacks_on_quit = false;
+  Names missing_module_phrases = {};  // in its report of a module that is not installed
 
   Code code = Code::kOrdinary;
   Names packages_without_breakpoints = {};
@@ -85,6 +86,9 @@ struct KnownRuntime {
 
 std::span<const KnownRuntime> known_runtimes();
 const KnownRuntime& go_runtime();
+
+// True if the last lines of a failed program have a runtime's report of a missing module.
+bool lacks_module(std::string_view last_lines);
 
 // True if some runtime tries the refused `call` routinely.
 bool may_be_routine(std::string_view call);

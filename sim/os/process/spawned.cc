@@ -140,6 +140,7 @@ void Spawned::note_shortage_behind_end() const {
   const siginfo_t info = end_of_child(pid_);
   const int number = info.si_status - (info.si_code == CLD_EXITED ? kShellsOffset : 0);
   if (number == SIGKILL && out_of_memory_kills() > kills_before_) note_shortage(Shortage::kKilled);
+  if (number == SIGXCPU && host_has_limit(RLIMIT_CPU)) note_shortage(Shortage::kProcessorTime);
   if (number == SIGXFSZ) note_host_error(EFBIG);
   if (is_temporary_folder_full()) note_shortage(Shortage::kSpace);
 }

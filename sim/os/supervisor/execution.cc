@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "sim/core/check.h"
+#include "sim/os/process/host_limits.h"
 #include "sim/os/supervisor/code/next_instruction.h"
 #include "sim/os/supervisor/processor/queries.h"
 #include "sim/os/supervisor/resource_limits.h"
@@ -242,6 +243,10 @@ class Stretch {
       return true;
     }
     if (info.si_code <= 0) return true;  // from outside of the simulation
+    if (number == SIGXCPU) {             // a program's own limits are only simulated
+      note_shortage(Shortage::kProcessorTime);
+      require_no_shortage();
+    }
     if (is_trap_of_debug_register(info) && JavaStalls::is_in_ambush(thread_))
       return handle_any(with_traps([&] { return instruments_->at_trap(thread_); }));
     if (is_trap_of_debug_register(info))

@@ -31,11 +31,17 @@ std::string reply_behind_count(const RecordsView& run, const RecordedOperation& 
       continue;
     const auto first = scale["first"].get<double>();
     const auto unit = scale["unit"].get<double>();
-    return fmt::format("The reply had {}: the count was {} at first{}",
-                       count_in_words(first + unit * units.get<double>()), count_in_words(first),
-                       unit == 1 ? ""
-                                 : fmt::format(", and changes by {} for each 1 that is added",
-                                               count_in_words(unit)));
+    std::string text =
+        fmt::format("The reply had {}: the count was {} at first",
+                    count_in_words(first + unit * units.get<double>()), count_in_words(first));
+    if (unit != 1)
+      text += fmt::format(", and changes by {} for each 1 that is added", count_in_words(unit));
+    const Json& tried = field(scale, "in_trial");
+    if (!tried.is_number() || tried == scale["unit"]) return text;
+    return fmt::format(
+        "{0}. Before any fault, each write of 1 changed it by {1}. If that is intended, declare "
+        "`unit: {1}`",
+        text, count_in_words(tried.get<double>()));
   }
   return "";
 }

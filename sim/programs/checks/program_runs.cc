@@ -80,7 +80,7 @@ class ProgramRuns final : public RecordsCheck {
                         .role = run().role(node),
                         .output = breakdown.output,
                         .process_end = breakdown.process_end};
-    if (diagnosis.process_end.empty()) return diagnosis;
+    if (diagnosis.process_end.empty() && breakdown.cause != Cause::kPanic) return diagnosis;
     read_crash_report(breakdown.output, diagnosis);
     if (diagnosis.exception.empty() || !diagnosis.site.empty()) return diagnosis;
     // The breakdown quotes only a few lines. The log has the frames, but also older errors.

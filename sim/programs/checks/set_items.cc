@@ -159,6 +159,18 @@ std::optional<ItemAnomaly> SetItems::missing_in(const Set& set, LastReads last_r
   return longest_delay;
 }
 
+bool SetItems::looks_like_page(const Set& set, const Read& read) {
+  const auto size_of = [](const Read& one) { return one.counts->size(); };
+  const Read& first_full = *std::ranges::max_element(set.reads, {}, size_of);
+  const auto is_between = [&](const auto& entry) {
+    const RecordedOperation& add = *entry.second;
+    return add.outcome == Outcome::kOk && add.invoked.event > first_full.operation->ended->event &&
+           add.ended->event < read.operation->invoked.event;
+  };
+  return size_of(read) > 1 && size_of(read) == size_of(first_full) &&
+         std::ranges::any_of(set.adds, is_between);
+}
+
 ItemAnomaly SetItems::loss(const Set& set, const RecordedOperation& add, const Read& read) const {
   const std::string item = clean_name(add.value);
   std::string message = fmt::format(
@@ -168,6 +180,11 @@ ItemAnomaly SetItems::loss(const Set& set, const RecordedOperation& add, const R
   if (const auto seen = std::find_if(set.reads.rbegin(), set.reads.rend(), has_it);
       seen != set.reads.rend())
     message += fmt::format(", although {} had it", words_for(*seen->operation));
+  if (looks_like_page(set, read)) {
+    message += fmt::format(
+        ". No read returned more than {} of the added items: if the list has pages, read them all",
+        read.counts->size());
+  }
   return {ItemAnomaly::Kind::kLost,
           std::move(message),
           {add.invoked, *add.ended, *read.operation->ended},

@@ -63,6 +63,8 @@ class SetItems {
 
   std::optional<ItemAnomaly> surplus_in(const Set& set) const;
   std::optional<ItemAnomaly> missing_in(const Set& set, LastReads last_reads) const;
+  // True if the reads have stopped growing at the size of `read`, although further adds succeeded.
+  static bool looks_like_page(const Set& set, const Read& read);
   ItemAnomaly loss(const Set& set, const RecordedOperation& add, const Read& read) const;
   ItemAnomaly delay(const RecordedOperation& add, const Read& without, const Read& with) const;
   // "an answer with c4.2 and c5.1": the acknowledged items that `read` lacks.

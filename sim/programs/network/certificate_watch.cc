@@ -13,6 +13,7 @@
 #include "sim/core/guard.h"
 #include "sim/os/process/host/host_view.h"
 #include "sim/programs/records/values.h"
+#include "sim/run/roles/unsimulated_use.h"
 
 namespace seedbed::programs {
 namespace {
@@ -92,20 +93,20 @@ std::optional<CertificateValidity> validity_of_certificate(std::string_view pem)
   return CertificateValidity{*from, *until};
 }
 
-std::vector<std::string> CertificateWatch::take_findings() {
-  std::vector<std::string> findings;
+std::vector<CertificateWatch::Finding> CertificateWatch::take_findings() {
+  std::vector<Finding> findings;
   if (log_ == nullptr) return findings;
   const std::set<std::string>& inputs = log_->inputs();
   if (std::exchange(known_inputs_, inputs.size()) == inputs.size()) return findings;
   for (const std::string& path : inputs) {
     if (!may_be_certificate(path) || !examined_.insert(path).second) continue;
-    if (std::string remark = remark_on(path); !remark.empty())
-      findings.push_back(std::move(remark));
+    if (std::optional<Finding> finding = finding_in(path)) findings.push_back(*std::move(finding));
   }
   return findings;
 }
 
-std::string CertificateWatch::remark_on(const std::string& path) const {
+std::optional<CertificateWatch::Finding> CertificateWatch::finding_in(
+    const std::string& path) const {
   std::string text(kMaxCertificateFileBytes + 1, '\0');
   {
     const ChildDoor door;
@@ -115,12 +116,14 @@ std::string CertificateWatch::remark_on(const std::string& path) const {
   const std::optional<CertificateValidity> validity =
       text.size() > kMaxCertificateFileBytes ? std::nullopt : validity_of_certificate(text);
   const auto today = std::chrono::floor<seconds>(today_);
-  if (!validity || (validity->begin <= today && today < validity->end)) return "";
-  return fmt::format(
-      "The certificate {} is not valid on {}, when the run begins: set clocks.start_date to {}",
-      clean_name(std::filesystem::path(path).filename().string()),
-      date_text(std::chrono::floor<days>(today)),
-      date_text(std::chrono::ceil<days>(validity->begin)));
+  if (!validity || (validity->begin <= today && today < validity->end)) return std::nullopt;
+  return Finding{
+      today < validity->begin ? kYoungCertificateProbe : kInvalidCertificateProbe,
+      fmt::format(
+          "The certificate {} is not valid on {}, when the run begins: set clocks.start_date to {}",
+          clean_name(std::filesystem::path(path).filename().string()),
+          date_text(std::chrono::floor<days>(today)),
+          date_text(std::chrono::ceil<days>(validity->begin)))};
 }
 
 }  // namespace seedbed::programs

@@ -28,11 +28,15 @@ class CertificateWatch {
   CertificateWatch(std::shared_ptr<guest::CallLog> log, Duration today)
       : log_(std::move(log)), today_(today) {}
 
-  // A sentence for each such file that has been read since the last call.
-  std::vector<std::string> take_findings();
+  struct Finding {
+    const char* probe = "";  // kYoungCertificateProbe or kInvalidCertificateProbe
+    std::string sentence;
+  };
+  // One for each such file that has been read since the last call.
+  std::vector<Finding> take_findings();
 
  private:
-  std::string remark_on(const std::string& path) const;
+  std::optional<Finding> finding_in(const std::string& path) const;
 
   std::shared_ptr<guest::CallLog> log_;
   Duration today_;

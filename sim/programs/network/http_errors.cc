@@ -92,7 +92,9 @@ std::optional<HttpErrors::Interception> HttpErrors::on_receive(const Packet& pac
   const Error error = awaited_.extract(awaited).mapped();
   // An interim reply, such as 100 Continue, comes before the request's effect.
   if (packet.bytes.starts_with("HTTP/1.1 1")) return std::nullopt;
-  return answer(packet, error, "after");
+  Interception interception = answer(packet, error, "after");
+  interception.status_in_place_of_reply = error.status;
+  return interception;
 }
 
 HttpErrors::Interception HttpErrors::answer(Packet reply, const Error& error,

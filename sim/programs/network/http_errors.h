@@ -22,7 +22,8 @@ class HttpErrors {
   struct Interception {
     std::optional<guest::net::Packet> to_caller = {};
     std::optional<guest::net::Packet> reset_of_server = {};
-    std::string note = {};  // for the node's log; set together with the reset
+    std::string note = {};             // for the node's log; set together with the reset
+    int status_in_place_of_reply = 0;  // 0 unless the server has replied
   };
 
   HttpErrors(NodeId self, std::shared_ptr<ProgramFaults> faults)

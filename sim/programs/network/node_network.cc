@@ -14,6 +14,7 @@
 #include "sim/programs/records/program_counts.h"
 #include "sim/programs/records/values.h"
 #include "sim/run/plan/nodes.h"
+#include "sim/world/log_line.pb.h"
 
 namespace seedbed::programs {
 namespace {
@@ -95,7 +96,10 @@ void NodeNetwork::receive(NodeId from, net::Packet packet) {
 
 void NodeNetwork::intercept(HttpErrors::Interception interception) {
   if (interception.reset_of_server) {
-    env_.log(interception.note);
+    world::LogLine line;
+    line.set_text(interception.note);
+    line.set_injected_status(interception.status_in_place_of_reply);
+    env_.probe(line);
     orphans_.add(env_.self(), *interception.reset_of_server);
     transmit(std::move(*interception.reset_of_server));
     env_.spawn("orphans", [this] { reset_orphans(); });

@@ -36,6 +36,14 @@ Breakdown bad_output(std::string what, std::string due) {
           .due = std::move(due)};
 }
 
+Breakdown ended_thread(const std::string& report) {
+  return {
+      .cause = Cause::kPanic,
+      .what = "lost a thread to an exception",
+      .output = stderr_summary(report),
+      .due = "threads that catch their exceptions. If one may end so, set options.restart_on_exit"};
+}
+
 Breakdown not_tested(std::string what, std::string due) {
   return {.kind = Breakdown::Kind::kNotTested, .what = std::move(what), .due = std::move(due)};
 }

@@ -45,6 +45,8 @@ struct Dialect {
 Breakdown breakdown_of(const ChildFailure& failure);
 // The program has printed or recorded `what` in the place of `due`.
 Breakdown bad_output(std::string what, std::string due);
+// `report` is that of ThreadExceptions.
+Breakdown ended_thread(const std::string& report);
 // Something for which the program is not to blame has ended the run.
 Breakdown not_tested(std::string what, std::string due = {});
 

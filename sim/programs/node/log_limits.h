@@ -13,9 +13,4 @@ inline constexpr size_t kMinLogLineBytes = 16;
 inline constexpr std::string_view kEndOfLongLog =
     "(the log exceeds 8 MiB, and the rest is left out)";
 
-// A line is cut before a character of up to four bytes, and gets two dots.
-inline bool may_be_cut(std::string_view line) {
-  return line.size() + 1 >= kMaxLogLineBytes && line.ends_with("..");
-}
-
 }  // namespace seedbed::programs

@@ -35,7 +35,6 @@
 #include "sim/run/attempts.h"
 #include "sim/run/plan/nodes.h"
 #include "sim/run/roles/program_roles.h"
-#include "sim/run/roles/unsimulated_use.h"
 #include "sim/world/log_line.pb.h"
 
 namespace seedbed::programs {
@@ -451,8 +450,10 @@ void Machine::take_output(Job& job, guest::Channel& channel, std::string& unfini
   if (channel.unread().empty() && !job.command->status) return;
   printed_without_wait_ += channel.unread().size();
   unfinished += channel.take(guest::Channel::kUnlimited);
+  const std::function<bool(std::string_view)>& is_sought = run_->options.is_sought_line;
   if (job.command->has_ended() ||
-      (unfinished.size() > kMaxLogLineBytes && unfinished.find('\n') == std::string::npos))
+      (unfinished.size() > (is_sought ? kMaxLogBytes : kMaxLogLineBytes) &&
+       unfinished.find('\n') == std::string::npos))
     unfinished += '\n';
   std::string_view rest = from_first_line(unfinished);
   if (job.options.is_logged && network_ && (job.follows_daemon || role().client())) {
@@ -468,7 +469,12 @@ void Machine::take_output(Job& job, guest::Channel& channel, std::string& unfini
     std::string_view line = rest.substr(0, end);
     rest = from_first_line(rest.substr(end + 1));
     line = line.substr(0, line.find_last_not_of(" \t\r") + 1);
-    if (logs_output_of(job)) log(job.options.log_prefix + one_line(line, kMaxLogLineBytes));
+    if (logs_output_of(job)) {
+      const bool stays_whole =
+          line.size() > kMaxLogLineBytes && is_sought && is_sought(one_line(line, SIZE_MAX));
+      log(job.options.log_prefix + one_line(line, stays_whole ? SIZE_MAX : kMaxLogLineBytes));
+    }
+    job.thread_exceptions.read(line);
     if (plan_.restart != RolePlan::Restart::kNo) job.output_tail.append(std::string(line) + '\n');
     line.remove_prefix(line.find_first_not_of(" \t"));
     job.last_lines.push_back(one_line(line, kMaxLastLineBytes));
@@ -500,8 +506,8 @@ bool Machine::update_jobs() {
   for (const MountWatch::Finding& use : run_->mounts.take_findings())
     reach_with_detail(env_, use.probe, use.sentence);
   if (network_) {
-    for (const std::string& remark : run_->certificates.take_findings())
-      reach_with_detail(env_, kInvalidCertificateProbe, remark);
+    for (const CertificateWatch::Finding& finding : run_->certificates.take_findings())
+      reach_with_detail(env_, finding.probe, finding.sentence);
   }
   bool has_changed = false;
   for (const std::shared_ptr<Job>& job : jobs_) {
@@ -514,7 +520,8 @@ bool Machine::update_jobs() {
       has_changed = true;
     }
     take_output(*job, *command.errors, job->unfinished_errors);
-    has_changed |= job->status != command.status || command.has_ended();
+    has_changed |=
+        job->status != command.status || command.has_ended() || job->thread_exceptions.has_report();
     job->status = command.status;
     job->has_ended = command.has_ended();
     if (job->ends_with_first_process) {

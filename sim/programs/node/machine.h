@@ -29,6 +29,7 @@
 #include "sim/programs/node/world_port.h"
 #include "sim/programs/records/printed_text.h"
 #include "sim/programs/records/recorder.h"
+#include "sim/programs/records/thread_exceptions.h"
 #include "sim/run/protocol.h"
 
 namespace seedbed::programs {
@@ -68,8 +69,9 @@ struct Job {
   bool has_ended = false;                // all its processes have
   std::deque<std::string> last_lines;
   std::deque<std::string> last_errors;  // of stderr alone
-  OutputTail output_tail;  // with its indentation; only on a node with a restart policy
-  std::string output;      // only with keeps_output; the owner may remove what it has read
+  OutputTail output_tail;              // with its indentation; only on a node with a restart policy
+  ThreadExceptions thread_exceptions;  // the owner may take their reports
+  std::string output;  // only with keeps_output; the owner may remove what it has read
 
   // Private to Machine.
   std::shared_ptr<guest::Command> command;
@@ -101,7 +103,8 @@ class Machine {
   void close_sockets() { network_->close_sockets(); }
 
   // Blocks until `condition` holds, and returns false if `timeout` passes first. The condition is
-  // evaluated again after a job has changed its status or Job::output, or has written a record.
+  // evaluated again after a job has changed its status or Job::output, has written a record, or
+  // has lost a thread to an exception.
   bool wait_until(const std::function<bool()>& condition, Duration timeout = kForever);
   // Gets each line of the record file first. If it returns true, the line is not a record.
   void intercept_records(std::function<bool(std::string_view line)> intercept);

@@ -4,7 +4,9 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
+#include <functional>
 #include <optional>
+#include <string_view>
 
 #include "sim/os/process/child.h"
 #include "sim/os/supervisor/data/file_system_type.h"
@@ -34,6 +36,8 @@ struct NodeOptions {
   // Set if programs have sockets, and files on the simulated disk. Otherwise /data is private.
   std::optional<DataOptions> data = std::nullopt;
   bool checks_health = false;  // after the faults
+  // If it is set, a long line of a log stays whole where this holds of it. Others are cut.
+  std::function<bool(std::string_view line)> is_sought_line = {};
 };
 
 // The limits of one node. `options` are a protocol's, with step_limit_ms and memory_limit_mib.

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "sim/core/join.h"
+#include "sim/os/process/runtimes.h"
 #include "sim/os/supervisor/file_tree.h"
 #include "sim/programs/network/addresses.h"
 #include "sim/programs/node/container/health_check.h"
@@ -203,10 +204,13 @@ void announce_when_ready(Machine& machine, const Job* program) {
   if (machine.env().self() == machine.setup().servers.front()) finish_setup_phase(machine);
 }
 
-void fail_with(Machine& machine, const Job& job) {
+void fail_with(Machine& machine, const Job& job, std::string due) {
   const SharedRun::NodeState& node = machine.shared().nodes[machine.env().self()];
   const bool has_disk_fault = node.had_disk_error || node.disk_is_damaged;
   Breakdown breakdown = breakdown_of(job);
+  breakdown.due = std::move(due);
+  if (!machine.plan().image && !has_disk_fault && lacks_module(breakdown.output))
+    machine.break_down(blame_stand_in(machine, std::move(breakdown), job.status.value_or(0)));
   if (is_setting_up(machine) && has_disk_fault) {
     breakdown.kind = Breakdown::Kind::kNotTested;
     breakdown.what = fmt::format("had a disk error in the set-up: `{}` {}",
@@ -226,7 +230,7 @@ void fail_with(Machine& machine, const Job& job) {
     machine.env().fail_stop(guest::describe_status(*job.status));
   }
   const auto& packages = machine.role().package();
-  if (!packages.empty() && number(machine.env().incarnation()) == 1)
+  if (breakdown.due.empty() && !packages.empty() && number(machine.env().incarnation()) == 1)
     breakdown.due =
         "a program that keeps running; the role needs the packages " + join_with(packages, " ");
   machine.break_down(blame_stand_in(machine, std::move(breakdown), job.status.value_or(0)));

@@ -32,6 +32,6 @@ void announce_when_ready(Machine& machine, const Job* program);
 
 // Reports that `job` has failed, as "`COMMAND` exited with status 1". If a fault of the disk
 // explains the failure, the node stops and is started again later. Otherwise the run ends.
-[[noreturn]] void fail_with(Machine& machine, const Job& job);
+[[noreturn]] void fail_with(Machine& machine, const Job& job, std::string due = {});
 
 }  // namespace seedbed::programs

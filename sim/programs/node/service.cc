@@ -7,6 +7,7 @@
 
 #include "sim/core/strings.h"
 #include "sim/fault/program_faults.h"
+#include "sim/os/process/runtimes.h"
 #include "sim/programs/node/container/health_check.h"
 #include "sim/programs/node/member_host.h"
 #include "sim/programs/node/node_setup.h"
@@ -147,6 +148,21 @@ bool gives_up_optional_health(const Machine& machine, Duration waited) {
 
 bool has_completed(const Machine& machine) { return state_of(machine).has_completed; }
 
+bool must_not_fail(const Machine& machine) {
+  const SharedRun& run = machine.shared();
+  const ProgramCounts::Node& counts = counts_of(machine);
+  // A worker has no port that would show its readiness. It may exit until its peers accept it.
+  const bool awaits_peer =
+      !counts.listens && std::ranges::any_of(counts.refused_by, [&](const auto& refusal) {
+        return refusal.second >= counts.life_began.value_or(kStart);
+      });
+  const bool has_served = !is_setting_up(machine) && counts.has_sent_data && !awaits_peer;
+  const bool has_fault = run.has_had_fault ||
+                         run.after_failure != SharedRun::AfterFailure::kPolicy ||
+                         state_of(machine).had_disk_error;
+  return has_served && !has_fault && !run.options.restarts_on_exit;
+}
+
 Restarts::Restarts(Machine& machine) : machine_(machine) {
   counts_of(machine).life_began = machine.env().scheduler().now();
 }
@@ -154,7 +170,16 @@ Restarts::Restarts(Machine& machine) : machine_(machine) {
 bool Restarts::has_policy() const { return machine_.plan().restart != RolePlan::Restart::kNo; }
 
 bool Restarts::await_restart(const Job& server, Duration lifetime) {
+  const bool is_finding = !server.succeeded() && must_not_fail(machine_);
   count_exit(machine_, server);
+  if (is_finding && has_policy()) {
+    fail_with(machine_, server,
+              "a service that keeps running, since no fault has struck. If it exits by design, set "
+              "options.restart_on_exit");
+  }
+  // No restart would install it.
+  if (!server.succeeded() && !machine_.plan().image && lacks_module(server.output_summary()))
+    return false;
   const RolePlan& service = machine_.plan();
   const bool is_job = service.container && service.restart != RolePlan::Restart::kAlways;
   if (server.succeeded() && (is_job || is_awaited(machine_, Condition::kCompleted))) {

@@ -10,6 +10,7 @@
 #include "sim/fault/program_faults.h"
 #include "sim/os/process/host/program_inputs.h"
 #include "sim/os/process/real_deadline.h"
+#include "sim/programs/checks/checks.h"
 #include "sim/programs/node/inspector.h"
 #include "sim/programs/node/status_writer.h"
 #include "sim/programs/node/supervision.h"
@@ -86,7 +87,7 @@ void SharedRun::show(std::string_view source, std::string_view text) const {
 
 EventKinds SharedRun::interests() const {
   using enum EventKind;
-  return EventKinds(kStart, kCrash, kDiskComplete, kFaultBegin, kFaultEnd);
+  return EventKinds(kStart, kCrash, kDiskComplete, kDurable, kFaultBegin, kFaultEnd, kFault, kDrop);
 }
 
 void SharedRun::on_event(const TraceEvent& event) {
@@ -98,6 +99,10 @@ void SharedRun::on_event(const TraceEvent& event) {
     const auto is = [&](Error error) { return event.value == static_cast<uint64_t>(error) + 1; };
     if (is(Error::kIo) || is(Error::kNoSpace))
       mark_users_of_disk(event.node, &NodeState::had_disk_error);
+  } else if (event.kind == EventKind::kDurable) {
+    nodes[event.node].has_stored = true;
+  } else if (event.kind == EventKind::kFault || event.kind == EventKind::kDrop) {
+    has_had_fault |= shows_fired_fault(event);
   } else if (const FaultInfo* fault = find_fault(event.name)) {
     const bool begins = event.kind == EventKind::kFaultBegin;
     has_had_fault = true;

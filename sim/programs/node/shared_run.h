@@ -45,7 +45,8 @@ class SharedRun final : public EventSink {
     bool client_exited = false;        // with status 0, so a restart does not run it again
     bool had_disk_error = false;       // in this incarnation
     bool disk_is_damaged = false;
-    bool lost_power = false;                                   // since it last started
+    bool has_stored = false;  // data has become durable on its disk; a reader may clear this
+    bool lost_power = false;  // since it last started
     Duration uptime_offset = guest::kUptimeAtStart;            // see GuestOptions
     std::shared_ptr<guest::RestartTemplate> restart_template;  // null unless the role asks for one
     std::function<void()> kill_server;  // sends SIGKILL to its programs; empty while it is down

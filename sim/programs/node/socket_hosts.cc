@@ -11,6 +11,7 @@
 
 #include "sim/os/process/runtimes.h"
 #include "sim/programs/channels/turns.h"
+#include "sim/programs/node/container/stand_in.h"
 #include "sim/programs/node/final_turns.h"
 #include "sim/programs/node/first_start.h"
 #include "sim/programs/node/machine.h"
@@ -82,7 +83,7 @@ class ServerHost final : public Process, public SocketOwner {
     if (server_ == nullptr) return;
     for (;; start_server()) {
       const NodeTime begin = machine_.env().now();
-      machine_.wait_until([&] { return server_->has_ended || server_->status.value_or(0) != 0; });
+      await_end_of_server();
       faults_.wait_if_stopped();
       if (await_restart_after_cut()) continue;
       if (machine_.shared().options.forbids_panics && has_panicked(*server_)) {
@@ -102,6 +103,20 @@ class ServerHost final : public Process, public SocketOwner {
 
  private:
   SharedRun::NodeState& state() const { return machine_.shared().nodes[self_]; }
+
+  // Blocks until the server has ended. Ends the run if one of its threads fails without a reason.
+  void await_end_of_server() {
+    const auto has_ended = [this] {
+      return server_->has_ended || server_->status.value_or(0) != 0;
+    };
+    while (!has_ended()) {
+      machine_.wait_until([&] { return has_ended() || server_->thread_exceptions.has_report(); });
+      if (!server_->thread_exceptions.has_report()) continue;
+      const std::string report = server_->thread_exceptions.take_report();
+      if (must_not_fail(machine_))
+        machine_.break_down(blame_stand_in(machine_, ended_thread(report), 0));
+    }
+  }
 
   // Blocks. After a request was cut short, a failure is no finding, whatever the restart policy.
   bool await_restart_after_cut() {

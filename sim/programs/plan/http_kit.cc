@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <cmath>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -49,6 +50,8 @@ void check_http_operations(const HttpOperations& http) {
     throw ConfigError("a multiset needs `read`, because only a list can show a repetition");
   if (http.model() != "counter" && http.write().find("{value}") == std::string::npos)
     throw ConfigError("`write` must have the placeholder {value}");
+  if (http.has_unit() && (http.model() != "counter" || !std::isnormal(http.unit())))
+    throw ConfigError("`unit` is for the model counter, and is a number other than 0");
   if (!http.has_idempotent()) {
     throw ConfigError(
         "say `idempotent: true` if a client may send the same write again, as after a timeout, and "
@@ -98,6 +101,7 @@ void pass_http_operations(const servers::wire::Kit& kit, int patience_ms, run::R
   pass("read", http.read());
   pass("read_item", http.read_item());
   pass("next", http.next());
+  pass("unit", http.has_unit() ? fmt::format("{}", http.unit()) : "");
   for (const std::string& request : http.setup()) pass("setup", request);
   for (const std::string& request : http.login()) pass("login", request);
   for (const std::string& request : http.create()) pass("create", request);

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "sim/core/utf8.h"
+
 namespace seedbed::programs {
 namespace {
 
@@ -33,15 +35,10 @@ Json value_from(std::string_view text) {
 }
 
 std::string one_line(std::string_view text, size_t max_bytes) {
-  size_t length = std::min(text.size(), max_bytes);
-  // Does not cut a UTF-8 sequence.
-  while (length > 0 && length < text.size() &&
-         (static_cast<unsigned char>(text[length]) & 0xc0) == 0x80)
-    --length;
-  std::string line(text.substr(0, length));
+  std::string line = cut_with_dots(text, max_bytes);
   std::replace_if(
       line.begin(), line.end(), [](unsigned char c) { return c < 0x20 || c == 0x7f; }, ' ');
-  return length < text.size() ? line + ".." : line;
+  return line;
 }
 
 std::string clean_name(std::string_view name) { return one_line(name, kMaxNameBytes); }

@@ -10,6 +10,7 @@
 #include "sim/core/check.h"
 #include "sim/core/join.h"
 #include "sim/core/strings.h"
+#include "sim/core/utf8.h"
 #include "sim/programs/requests/calls.h"
 #include "sim/programs/requests/random_names.h"
 #include "sim/programs/requests/records.h"
@@ -36,8 +37,7 @@ std::string fields_in_words(const FieldList& fields) {
   std::vector<std::string> parts;
   for (const auto& [name, value] : fields) {
     if (value == "null" && fields.size() > 1) continue;
-    const bool is_long = value.size() > kMaxShownValueBytes;
-    parts.push_back(name + " = " + (is_long ? value.substr(0, kMaxShownValueBytes) + ".." : value));
+    parts.push_back(name + " = " + cut_with_dots(value, kMaxShownValueBytes));
   }
   if (parts.size() > kMaxShownFields) {
     parts.resize(kMaxShownFields);
@@ -76,6 +76,7 @@ class RecordBalance {
     for (const auto& [key, counts] : counts_) {
       for (Difference& one : differences_of(key.first, key.second, counts)) {
         if (key.first == Record::REPLY) one.kind = Difference::Kind::kInReply;
+        one.is_in_rows = key.first == Record::ROW;
         all.push_back(std::move(one));
       }
     }
@@ -290,6 +291,10 @@ class OutcomeComparison {
 };
 
 }  // namespace
+
+bool are_only_in_rows(const std::vector<Difference>& differences) {
+  return !differences.empty() && std::ranges::all_of(differences, &Difference::is_in_rows);
+}
 
 std::optional<Mismatch> mismatch_of(const Trial& trial, const Outcome& seen, const Masks& masks) {
   CHECK(!trial.allowed().empty());

@@ -22,7 +22,11 @@ struct Difference {
   std::string subject;
   std::string label;  // a pattern of Examples::accept that excuses it
   std::string seen;   // "db.products has stock = -1 instead of 0"
+  bool is_in_rows = false;
 };
+
+// True if no reply, no read and no request at a stand-in shows one of them.
+bool are_only_in_rows(const std::vector<Difference>& differences);
 
 struct Mismatch {
   const Allowed* nearest = nullptr;     // within the trial

@@ -89,6 +89,8 @@ Record record_of_request(const std::string& role, const Request& request) {
 
 }  // namespace
 
+bool is_page(const Reply& reply) { return without_blanks(reply.body()).starts_with('<'); }
+
 std::vector<Record> records_of_reply(const std::string& name, const Reply& reply) {
   JsonRecords made;
   made.begin(name);
@@ -97,7 +99,7 @@ std::vector<Record> records_of_reply(const std::string& name, const Reply& reply
     add_field(made.records[0], "refusal", reply.status());
   } else if (const auto json = nlohmann::json::parse(body, nullptr, false); !json.is_discarded()) {
     made.add(0, "", json);
-  } else if (!body.empty() && !body.starts_with('<')) {
+  } else if (!body.empty() && !is_page(reply)) {
     add_field(made.records[0], "text", body);
   }
   if (const std::string_view place = files::header_value(reply.header(), "location");

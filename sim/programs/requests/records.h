@@ -9,6 +9,9 @@
 
 namespace seedbed::examples {
 
+// True for HTML and XML.
+bool is_page(const Reply& reply);
+
 // One record with the subject `name`, and one for each element of a list, whose order therefore
 // does not count. A refusal has only its status, and so has a page of HTML.
 std::vector<Record> records_of_reply(const std::string& name, const Reply& reply);

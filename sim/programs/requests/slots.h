@@ -54,6 +54,10 @@ bool has_idempotent_method(const Request& request);
 // The target without its query.
 std::string_view path_of(const Request& request);
 
-inline bool is_success(uint32_t status) { return status >= 200 && status < 400; }
+// Status 307 and 308 ask for the same request at another place, so it has not been carried out.
+inline bool is_success(uint32_t status) {
+  return status >= 200 && status < 400 && status != 307 && status != 308;
+}
+inline bool is_redirect(uint32_t status) { return status / 100 == 3; }
 
 }  // namespace seedbed::examples

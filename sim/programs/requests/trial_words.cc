@@ -8,6 +8,7 @@
 
 #include "sim/core/join.h"
 #include "sim/core/strings.h"
+#include "sim/core/utf8.h"
 #include "sim/programs/requests/calls.h"
 
 namespace seedbed::examples {
@@ -76,9 +77,9 @@ std::vector<std::string> patterns_that_accept(const Trial& trial, const Mismatch
 }
 
 std::string refusal_in_words(const Request& request, const Reply& reply) {
-  std::string body =
-      join_with(split_words(reply.body().substr(0, 4 * kMaxRefusalBytes), " \t\r\n"), " ");
-  if (body.size() > kMaxRefusalBytes) body.replace(kMaxRefusalBytes, std::string::npos, "..");
+  const std::string body = cut_with_dots(
+      join_with(split_words(reply.body().substr(0, 4 * kMaxRefusalBytes), " \t\r\n"), " "),
+      kMaxRefusalBytes);
   const std::string answer = status_in_words(reply.status()) + (reply.status() == 0 ? ":" : "");
   return std::string(without_blanks(
       fmt::format("{} ({}) got {} {}", request.name(), request.place(), answer, body)));

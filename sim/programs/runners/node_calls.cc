@@ -43,7 +43,12 @@ CommandWords launcher_with_preload(const SuiteRequest& request, const std::strin
                                            "SEEDBED_NODE_RUNNERS=" + packages.dump()});
 }
 
-std::vector<TestBinary> record_node_calls(const SuiteRequest& request) {
+struct NodeCalls {
+  std::vector<TestBinary> calls;
+  std::string failure;  // the last lines of the command, if it has failed
+};
+
+NodeCalls record_node_calls(const SuiteRequest& request) {
   request.host->prepare_build(request, {.tool = "npm"});
   const std::unique_ptr<CallRecorder> recorder = request.host->make_recorder();
   const std::string preload =
@@ -71,12 +76,7 @@ std::vector<TestBinary> record_node_calls(const SuiteRequest& request) {
         failure.empty() ? "run" : "failed", join_with(known, ", "),
         failure.substr(std::min(failure.find('\n'), failure.size()))));
   }
-  if (!failure.empty()) {
-    request.host->warn(
-        "the command failed after it had named its files of tests, as it does at a threshold of "
-        "coverage. Any tests of its later steps are left out");
-  }
-  return calls;
+  return {std::move(calls), failure.empty() ? "" : "\n" + failure};
 }
 
 }  // namespace
@@ -100,7 +100,8 @@ bool runs_package(const SuiteRequest& request, std::string_view package) {
 
 std::vector<SuiteTest> list_tests_of_node_command(const SuiteRequest& request) {
   std::vector<SuiteTest> tests;
-  for (const TestBinary& binary : record_node_calls(request)) {
+  const NodeCalls recorded = record_node_calls(request);
+  for (const TestBinary& binary : recorded.calls) {
     const SuiteRequest call{binary.launcher, joined_words({{binary.path}, binary.arguments}),
                             binary.directory, request.host};
     const auto runner = std::ranges::find_if(all_runners(), [&](const TestRunner& one) {
@@ -111,6 +112,14 @@ std::vector<SuiteTest> list_tests_of_node_command(const SuiteRequest& request) {
       test.group = (call.directory / test.group).lexically_proximate(request.directory);
       tests.push_back(std::move(test));
     }
+  }
+  if (!recorded.failure.empty()) {
+    tests.push_back(
+        {.group = "(the command)",
+         .name = "(later steps)",
+         .command = joined_words({request.launcher, request.command}),
+         .directory = request.directory,
+         .listing_error = "failed in a step that follows the tests:" + recorded.failure});
   }
   return tests;
 }

@@ -9,11 +9,12 @@ namespace seedbed::runners {
 
 TestRunner go_runner(), google_test_runner(), rust_runner(), jest_runner(), vitest_runner(),
     node_runner(), pytest_runner(), nextest_runner(), ctest_runner(), maven_runner(),
-    gradle_runner(), cargo_runner();
+    gradle_runner(), cargo_runner(), unittest_runner();
 
 // Runners that recognise a command from its files come first. The others run it with --version.
 inline constexpr std::array kRunnerTable{
-    go_runner,     google_test_runner, rust_runner,  jest_runner,  vitest_runner, node_runner,
-    pytest_runner, nextest_runner,     ctest_runner, maven_runner, gradle_runner, cargo_runner};
+    go_runner,    google_test_runner, rust_runner,   jest_runner,    vitest_runner,
+    node_runner,  unittest_runner,    pytest_runner, nextest_runner, ctest_runner,
+    maven_runner, gradle_runner,      cargo_runner};
 
 }  // namespace seedbed::runners

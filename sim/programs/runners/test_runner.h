@@ -97,7 +97,7 @@ struct TestRunner {
   // Blocks. It may ask the command for its version.
   bool (*recognises)(const SuiteRequest& request);
   // Blocks. Builds natively, and lists in a simulation the tests that the command selects. Throws
-  // ConfigError.
+  // ConfigError. Null for a runner that can only be watched.
   std::vector<SuiteTest> (*list)(const SuiteRequest& request);
   // The user's own command, changed only so that it reports the result of each test.
   SuiteTest (*watch)(const SuiteRequest& request);

@@ -42,6 +42,7 @@ class ExchangeCollector {
 
   void follow(const StoredEvent& event) {
     if (event.kind == EventKind::kReceive) return note_arrival(event);
+    if (event.injected_status != 0) injected_statuses_[event.node] = event.injected_status;
     if (event.kind != EventKind::kSend || event.payload.empty()) return;
     connection::Segment header;
     if (!header.ParseFromString(std::string(event.payload))) return;
@@ -154,8 +155,10 @@ class ExchangeCollector {
   }
 
   void note_closing(const Connection& connection, const StoredEvent& event) {
+    const auto injected = injected_statuses_.extract(event.node);
     if (!connection.latest) return;
     TrafficExchange& exchange = entries_[*connection.latest].exchange;
+    if (!injected.empty()) exchange.injected_status = injected.mapped();
     const auto is_same_side = [&](const StoredEvent* other) { return other->node == event.node; };
     if (exchange.replies.empty() && std::ranges::none_of(exchange.closings, is_same_side))
       exchange.closings.push_back(&event);
@@ -163,6 +166,7 @@ class ExchangeCollector {
 
   const FailureSubjects& subjects_;
   std::vector<Entry> entries_;
+  std::map<NodeId, uint32_t> injected_statuses_;  // until the reset that follows each
   std::map<std::pair<uint64_t, uint32_t>, Connection> connections_;  // by number and acceptance
   std::map<uint64_t, std::vector<Place>> carried_;                   // by message
 };

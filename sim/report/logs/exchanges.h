@@ -28,6 +28,7 @@ struct TrafficExchange {
   std::vector<const StoredEvent*> closings;  // each side's FIN or reset, if no reply preceded it
   bool names_subject = false;
   bool is_of_operation = false;  // the client of a cited operation sent it, while that lasted
+  uint32_t injected_status = 0;  // that the opener got in place of the reply, or 0
 };
 
 struct Exchanges {

@@ -2,7 +2,7 @@
 //
 // 1. Each needs a count above 0. So runs that count less, such as those of a trace or of an earlier
 //    release, have none.
-// 2. Only the lack of a failover rests on the faults that a seed has drawn, so a short hunt has no
+// 2. Only those about failovers rest on the faults that a seed has drawn, so a short hunt has no
 //    other by chance.
 #include <fmt/format.h>
 
@@ -43,6 +43,8 @@ class EvidenceGaps {
     find_unresolved_names();
     find_blind_invariants();
     find_missing_failover();
+    find_spared_replicas();
+    find_lack_of_clients();
     return std::move(gaps_);
   }
 
@@ -227,6 +229,44 @@ class EvidenceGaps {
                                   "`leader` command succeeds on a new leader"
                                 : "Let a dose last until the failover, with until_failover_ms"});
     }
+  }
+
+  // Where the answers do not show a leader, any replica that was never cut off may be the one.
+  void find_spared_replicas() {
+    if (knows_leader(counts_.failovers)) return;
+    const auto is_cut_off = [](const auto& node) {
+      return node.second.faults.contains("isolate_leader");
+    };
+    for (const run::Role& role : data_.role()) {
+      const ByName<NodeCounts> nodes = record_named(counts_.roles, role.name()).nodes;
+      if (!role.leader().empty() || std::ranges::none_of(nodes, is_cut_off)) continue;
+      std::vector<std::string> spared;
+      for (const auto& node : nodes) {
+        if (!is_cut_off(node) && node.second.listening_runs > 0) spared.push_back(node.first);
+      }
+      if (spared.empty()) continue;
+      gaps_.push_back(
+          {.kind = Gap::Kind::kUnknownLeader,
+           .subject = role.name(),
+           .cause = fmt::format("the answers of {} do not show which server leads, and no fault "
+                                "has cut off {}, so the leader may have been spared",
+                                role.name(), join_with(spared, " or ")),
+           .remedy = "Give the role a `leader` command, or run more seeds"});
+    }
+  }
+
+  void find_lack_of_clients() {
+    const auto is_judged = [](const auto& role) {
+      return role.second.judges + role.second.log_patterns + role.second.note_patterns > 0;
+    };
+    if (!evidence_.has_machines || counts_.other_invariant_runs > 0 || !counts_.queries.empty() ||
+        std::ranges::any_of(counts_.roles, is_judged) ||
+        std::ranges::any_of(evidence_.nodes, &NodeEvidence::is_client))
+      return;
+    gaps_.push_back(
+        {.kind = Gap::Kind::kOnlyHealth,
+         .cause = "no client ran, so nothing checked the servers' answers or their data",
+         .remedy = "Add example requests, declared operations or a client"});
   }
 
   const run::Scenario& data_;

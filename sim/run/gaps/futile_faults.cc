@@ -121,10 +121,7 @@ class FutileFaultSearch {
 // Removes the gaps that the scenario declares, and says in the others how to declare them.
 std::vector<Gap> undeclared_among(std::vector<Gap> gaps, const run::Scenario& data) {
   std::erase_if(gaps, [&](const Gap& gap) { return allows_silent_fault(data, gap.subject); });
-  for (Gap& gap : gaps) {
-    gap.remedy += fmt::format(". If that is intended, add expect {{ gap: \"{}:{}\" }}",
-                              to_string(gap.kind), gap.subject);
-  }
+  for (Gap& gap : gaps) gap = with_way_to_declare(std::move(gap));
   return gaps;
 }
 

@@ -19,6 +19,19 @@ namespace {
 
 using GapKind = Gap::Kind;
 
+constexpr auto kGapKindNames =
+    std::to_array<std::string_view>({"never_ok",         "client_left",    "no_fault",
+                                     "outside_data",     "never_read",     "no_contact",
+                                     "stray_faults",     "keeps_exiting",  "unknown_host",
+                                     "empty_log",        "empty_tables",   "no_failover",
+                                     "unknown_leader",   "only_health",    "unnoticed_rollback",
+                                     "unnoticed_outage", "no_trial",       "unnoticed_effect",
+                                     "unrepeated_trial", "unsent_request", "unread_rows",
+                                     "long_reply",       "unjudged_trial", "unfinished_search",
+                                     "verdict",          "probe",          "silent_fault",
+                                     "drawn_fault",      "not_run"});
+static_assert(kGapKindNames.size() == static_cast<size_t>(GapKind::kNotRun) + 1);
+
 // "never_ok:write" has the kind never_ok and the subject write.
 std::pair<std::string_view, std::string_view> kind_and_subject(std::string_view declared) {
   const size_t colon = std::min(declared.find(':'), declared.size());
@@ -71,12 +84,7 @@ class GapFinder {
     return evidence_.runs == 1 ? "" : fmt::format(" in {} runs", evidence_.runs);
   }
 
-  void add(Gap gap) {
-    const std::string& declared = gap.place.empty() ? gap.subject : gap.place;
-    gap.remedy += fmt::format(". If that is intended, add expect {{ gap: \"{}{}{}\" }}",
-                              to_string(gap.kind), declared.empty() ? "" : ":", declared);
-    gaps_.push_back(std::move(gap));
-  }
+  void add(Gap gap) { gaps_.push_back(with_way_to_declare(std::move(gap))); }
 
   void find_operations_never_ok() {
     for (const auto& [kind, operations] : counts_.operations) {
@@ -193,16 +201,22 @@ std::pair<std::string, uint64_t> commonest_text(const TextCounts& texts) {
   return commonest;
 }
 
-std::string_view to_string(Gap::Kind kind) {
-  constexpr auto kNames = std::to_array<std::string_view>(
-      {"never_ok",           "client_left",      "no_fault",     "outside_data",
-       "never_read",         "no_contact",       "stray_faults", "keeps_exiting",
-       "unknown_host",       "empty_log",        "empty_tables", "no_failover",
-       "unnoticed_rollback", "unnoticed_outage", "no_trial",     "unnoticed_effect",
-       "unrepeated_trial",   "verdict",          "probe",        "silent_fault",
-       "drawn_fault",        "not_run"});
-  static_assert(kNames.size() == static_cast<size_t>(GapKind::kNotRun) + 1);
-  return kNames.at(static_cast<size_t>(kind));
+std::string_view to_string(Gap::Kind kind) { return kGapKindNames.at(static_cast<size_t>(kind)); }
+
+std::optional<Gap::Kind> gap_kind_named(std::string_view name) {
+  const auto* const found = std::ranges::find(kGapKindNames, name);
+  if (found == kGapKindNames.end()) return std::nullopt;
+  return static_cast<GapKind>(found - kGapKindNames.begin());
+}
+
+Gap with_way_to_declare(Gap gap) {
+  std::string declared(to_string(gap.kind));
+  const std::string& subject = gap.place.empty() ? gap.subject : gap.place;
+  if (!subject.empty()) declared += ':';
+  for (const char c : subject)
+    declared += c == '"' || c == '\\' ? std::string{'\\', c} : std::string{c};
+  gap.remedy += fmt::format(". If that is intended, add expect: {{gap: \"{}\"}}", declared);
+  return gap;
 }
 
 std::string to_string(const Gap& gap) {
@@ -243,6 +257,11 @@ void warn_of_gaps(RunResult& result, const run::Scenario& data) {
   result.gaps =
       gaps_in(data, {.counts = decode_evidence(result.gap_signs), .faults = result.faults});
   result.warnings = sentences_of(result.gaps);
+}
+
+bool declares_gap(const run::Scenario& data, const Gap& gap) {
+  return declares(data, gap.kind,
+                  [&](std::string_view declared) { return declared == gap.subject; });
 }
 
 bool declares_gap(const run::Scenario& data, Gap::Kind kind) {

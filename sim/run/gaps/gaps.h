@@ -38,13 +38,20 @@ enum class Gap::Kind : uint8_t {
   kEmptyLog,      // only patterns judge, and the role `subject`, or each server, logged nothing
   kEmptyTables,   // only queries judge, and the tables of the query `subject` never had a row
   kNoFailover,    // faults struck the leader of the role `subject`, and it never changed
+  kUnknownLeader,  // faults struck only some servers of the role `subject`, and none is known to lead
+  kOnlyHealth,     // no client ran, and nothing but health was checked
   // The controls of a hunt show these (sim/explore/controls), and they can be declared too:
   kUnnoticedRollback,  // acknowledged writes were thrown away, and no check objected
   kUnnoticedOutage,    // the clients could reach no server, and the run passed
   // A search among example requests shows these, and they can be declared too:
-  kNoTrial,          // no requests were overlapped or cut short
-  kUnnoticedEffect,  // the effects of requests were dropped, and the comparison noticed none
-  kUnrepeatedTrial,  // a trial failed from a snapshot, and not from the start
+  kNoTrial,           // no requests were overlapped or cut short
+  kUnnoticedEffect,   // the comparison cannot see what the request `subject`, or any, has changed
+  kUnrepeatedTrial,   // a trial failed from a snapshot, and not from the start
+  kUnsentRequest,     // the request at the place `subject` of a file could not be sent
+  kUnreadRows,        // the table or database `subject` could not be read
+  kLongReply,         // only the beginning of the reply to the read `subject` was compared
+  kUnjudgedTrial,     // a trial of the requests `subject` came to no verdict
+  kUnfinishedSearch,  // the time ran out before all requests were tried
   // Only a hunt shows these:
   kVerdict,      // no run ended with the verdict `subject`, or with any
   kProbe,        // no run reached the probe or goal `subject`
@@ -77,6 +84,13 @@ std::vector<std::string> busy_clients_in(const RunEvidence& evidence);
 // Sets the gaps and warnings of a judged run. One that failed or was cut short gets none.
 void warn_of_gaps(RunResult& result, const run::Scenario& data);
 
+// Nothing if no kind has that name.
+std::optional<Gap::Kind> gap_kind_named(std::string_view name);
+// Adds to the remedy the line that declares `gap`. It is valid in a scenario and in a Compose file.
+Gap with_way_to_declare(Gap gap);
+
+// True if `expect.gap` names the kind of `gap`, alone or with its subject.
+bool declares_gap(const run::Scenario& data, const Gap& gap);
 // True if `expect.gap` names `kind` without a subject.
 bool declares_gap(const run::Scenario& data, Gap::Kind kind);
 // True if `expect.gap` says that `fault` need not fire.

@@ -157,20 +157,24 @@ std::string unreached_in_words(const TestEvidence& evidence) {
                      join_with(evidence.unreached, "\", \""));
 }
 
+// A few writes in a row at one server can make it look like a leader, so most runs decide.
+bool knows_leader(const FailoverCounts& counts) {
+  return counts.seen > 0 || 2 * counts.leader_runs > counts.examined_runs;
+}
+
 std::string failovers_in_words(const FailoverCounts& counts) {
   const auto seconds = [](const LongestTime& time) {
     return fmt::format("{}.{} s", time.length / 1s, time.length % 1s / 100ms);
   };
   std::string text;
-  // A few writes in a row at one server can make it look like a leader, so most runs decide.
-  if (counts.seen > 0 || 2 * counts.leader_runs > counts.examined_runs) {
+  if (knows_leader(counts)) {
     text = counts.seen == 0 ? "none seen" : fmt::format("{} seen", counts.seen);
     if (counts.seen > 0 && counts.slowest.length > 0ms)
       text += "; the slowest took " + seconds(counts.slowest) + " until a write succeeded";
   } else if (counts.strikes_at_leader > 0) {
     text = fmt::format(
-        "unknown without a `leader` command; the servers were struck in turn ({}x), which may have "
-        "spared a leader, and the others served again within {}",
+        "unknown without a `leader` command; the servers were struck in turn ({}x), and the others "
+        "served again within {}",
         counts.strikes_at_leader, seconds(counts.slowest));
   }
   if (text.empty() || counts.vain_wait_runs == 0) return text;

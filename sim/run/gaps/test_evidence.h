@@ -55,6 +55,8 @@ struct TestEvidence {
 
 TestEvidence evidence_in(const RunEvidence& counts);
 
+// True if a `leader` command, or the answers of the servers, have shown who leads.
+bool knows_leader(const FailoverCounts& counts);
 // "3 seen; the slowest took 31.2 s". Empty if no role has replicas, or if there is nothing to say.
 std::string failovers_in_words(const FailoverCounts& counts);
 

@@ -99,6 +99,24 @@ TEST(Campaign, InterruptedKeepsWhatItHas) {
   EXPECT_EQ(result.endings[Ending::kCrash], 0u) << "workers that were sent away did not crash";
 }
 
+TEST(Campaign, AFailureThatNeedsEarlierRunsOfItsProcessIsInconclusive) {
+  const auto starts = std::make_shared<int>(0);  // as behind a global pointer
+  ProtocolSpec spec = kv::spec();
+  spec.make_process = [make = spec.make_process, starts](Env& env, const seedbed::Setup& setup) {
+    INVARIANT(++*starts < 10, "the table is full");
+    return make(env, setup);
+  };
+  Scenario scenario = calm();
+  scenario.protocol = &spec;
+  const CampaignResult result =
+      run_campaign({.scenarios = {scenario}, .seeds = 12, .workers = 1, .twice_permille = 0});
+  EXPECT_EQ(result.endings[Verdict::kViolation], 0u);
+  ASSERT_FALSE(result.findings.empty());
+  EXPECT_EQ(result.findings[0].verdict, "inconclusive");
+  EXPECT_NE(result.findings[0].message.find("in a new process, the run ends with pass"),
+            std::string::npos);
+}
+
 TEST(Campaign, NondeterminismIsAFinding) {
   for (const std::string mutant : {"kv.address", "kv.static"}) {
     const CampaignResult result =

@@ -71,15 +71,27 @@ class SqlTests:
             f"INSERT INTO orders (a, b) SELECT {self.NEXT_POOLED}, next_val FROM orders_seq;",
             skipped_ids=100), ["+ db.orders a=5001 b=101 id=101"])
 
-    def test_a_large_table_is_counted_and_a_locked_one_hides_no_other(self):
+    def test_the_changes_of_a_large_table_are_seen_and_a_locked_one_hides_no_other(self):
         self.assertEqual(self.changes(
-            f"""CREATE TABLE large AS SELECT * FROM {self.FIVE_THOUSAND_ROWS};
+            f"""CREATE TABLE large (a int); INSERT INTO large SELECT * FROM {self.MANY_ROWS};
                 CREATE TABLE locked (a int); INSERT INTO locked VALUES (1);
                 CREATE TABLE small (a int);""",
-            f"INSERT INTO large VALUES (0); INSERT INTO small VALUES (1); {self.LOCK};",
+            f"""INSERT INTO large VALUES (0); DELETE FROM large WHERE a = 5999;
+                UPDATE large SET a = -a WHERE a IN (7, 8); UPDATE large SET a = 8 WHERE a = -8;
+                BEGIN; DELETE FROM large WHERE a = 9; ROLLBACK;
+                INSERT INTO small VALUES (1); {self.LOCK};""",
             "/and_stay", wait_ms=1000),
-            ["+ db.large (number of rows)=5001", "+ db.small a=1",
-             "- db.large (number of rows)=5000"])
+            ["+ db.large a=-7", "+ db.large a=0", "+ db.small a=1", "- db.large a=5999",
+             "- db.large a=7"])
+
+    def test_a_cascade_into_a_large_table_is_seen(self):
+        self.assertEqual(self.changes(
+            f"""CREATE TABLE parent (a int PRIMARY KEY); INSERT INTO parent VALUES (1);
+                CREATE TABLE large (a int, p int, FOREIGN KEY (p) REFERENCES parent (a)
+                                    ON DELETE CASCADE);
+                INSERT INTO large (a) SELECT * FROM {self.MANY_ROWS};
+                INSERT INTO large VALUES (0, 1);""",
+            "DELETE FROM parent;"), ["- db.large a=0 p=1", "- db.parent a=1"])
 
 
 @full
@@ -89,8 +101,12 @@ class Postgres(SqlTests, Database):
                "environment": {"POSTGRES_USER": "ann", "POSTGRES_PASSWORD": "x"}}
     CLIENT = "psql -Xq -v ON_ERROR_STOP=1 postgresql://ann:x@db/ann"
     NEXT_POOLED = "nextval('pooled')"
-    FIVE_THOUSAND_ROWS = "generate_series(1, 5000)"
+    MANY_ROWS = "generate_series(1, 6000)"
     LOCK = "BEGIN; LOCK locked"
+
+    def test_the_truncation_of_a_large_table_is_seen(self):
+        self.assertIn("- db.large a=1", self.changes(
+            "CREATE TABLE large AS SELECT 1 AS a FROM generate_series(1, 600);", "TRUNCATE large;"))
 
     def test_other_schemas_and_databases_and_partitions_are_read(self):
         self.assertEqual(self.changes(
@@ -109,7 +125,7 @@ class MariaDB(SqlTests, Database):
                "environment": {"MYSQL_ROOT_PASSWORD": "r", "MYSQL_DATABASE": "shop"}}
     CLIENT = "mariadb --no-defaults --default-character-set=utf8mb4 -hdb -uroot -pr shop"
     NEXT_POOLED = "NEXTVAL(pooled)"
-    FIVE_THOUSAND_ROWS = "seq_1_to_5000"
+    MANY_ROWS = "seq_1_to_6000"
     LOCK = "LOCK TABLES locked WRITE"
 
     def test_binary_columns_and_other_databases_are_read(self):
@@ -148,9 +164,9 @@ class Redis(Database):
              '+ db.seen database=2 key="seen" value="x"',
              '+ db.user:*:doc key="user:7:doc" value.a.b=1', '- db.jobs key="jobs" value="old"'])
 
-    def test_many_keys_are_counted(self):
-        self.assertEqual(self.changes("RPUSH jobs" + " x" * 5000, "SET a 1"),
-                         ["+ db (number of rows)=5001", "- db (number of rows)=5000"])
+    def test_a_change_among_many_members_is_seen(self):
+        self.assertEqual(self.changes("RPUSH jobs" + " x" * 6000, "LSET jobs 5500 y"),
+                         ['+ db.jobs key="jobs" value="y"', '- db.jobs key="jobs" value="x"'])
 
     def test_the_password_may_be_in_a_shell_line_or_in_a_file(self):
         self.write("redis.conf", 'port 7000\nrequirepass "a b"\n')
@@ -203,4 +219,21 @@ class Sqlite(ComposeTest):
                     "CREATE TABLE t (id integer PRIMARY KEY, a); INSERT INTO t VALUES (1, 0.5)",
                     "UPDATE t SET a = x'00ff'; INSERT INTO words VALUES ('w'); "
                     "PRAGMA cache_size = 1; BEGIN; UPDATE t SET a = zeroblob(200000)"),
-                    ['+ api.t a="00ff" id=1', "- api.t a=0.5 id=1"])
+                    ['+ api.t a="00ff" id=1', '+ api.words_content c0="w" id=1',
+                     '+ api.words_docsize id=1 sz="01"', "- api.t a=0.5 id=1"])
+
+    def test_changes_are_seen_in_large_tables_long_values_and_new_tables(self):
+        before = ("CREATE TABLE large AS WITH RECURSIVE n(a) AS (SELECT 1 UNION ALL SELECT a + 1 "
+                  "FROM n WHERE a < 20000) SELECT a FROM n; "
+                  "CREATE TABLE long (a); INSERT INTO long VALUES (printf('%20000s', 'a')); "
+                  "CREATE TABLE old (a); INSERT INTO old VALUES (1)")
+        self.assertEqual(
+            self.changes("/var/lib/own/app", before, "DELETE FROM large WHERE a = 3; "
+                         "UPDATE large SET a = 0 WHERE a = 19000"),
+            ["+ api.large a=0", "- api.large a=19000", "- api.large a=3"])
+        # Only the last page of overflow changes.
+        changes = self.changes("/var/lib/own/app", before,
+                               "UPDATE long SET a = printf('%20000s', 'b')")
+        self.assertEqual([line[:10] for line in changes], ["+ api.long", "- api.long"])
+        self.assertEqual(self.changes("/var/lib/own/app", before, "ALTER TABLE old RENAME TO new"),
+                         ["+ api.new a=1", "- api.old a=1"])

@@ -58,10 +58,15 @@ TEST(DatabaseRows, UnreadRowsCountAsUnchanged) {
   EXPECT_EQ(lines_of_changes({.before = {{"db", {kUnreadRow}}}, .after = read}), Texts{});
 }
 
-TEST(DatabaseRows, OneSideWithTooManyRowsMakesBothCounts) {
-  const DatabaseRows few{{"kv.a", {"{}", "{}"}}, {"kv.b", {"{}"}}};
-  EXPECT_EQ(lines_of_changes({.before = few, .after = {{"kv", {row_of_count("6000")}}}}),
-            (Texts{"- kv (number of rows)=3", "+ kv (number of rows)=6000"}));
+TEST(DatabaseRows, OnlyTheNewEntriesOfALogOfChangesCount) {
+  const DatabaseRows before{{"db.t", {R"(-{"a":1})", R"({"a":2})"}}};
+  const DatabaseRows after{
+      {"db.t",
+       {R"(-{"a":1})", R"({"a":2})", R"(-{"a":2})", R"({"a":3})", R"(-{"a":3})", R"({"a":4})"}}};
+  EXPECT_EQ(lines_of_changes({.before = before, .after = after}),
+            (Texts{"- db.t a=2", "+ db.t a=4"}));
+  // An entry that was only in the earlier reading is taken back.
+  EXPECT_EQ(lines_of_changes({.before = before, .after = {}}), (Texts{"+ db.t a=1", "- db.t a=2"}));
 }
 
 std::string listed(const std::string& table, const std::string& members) {

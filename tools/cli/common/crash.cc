@@ -92,6 +92,11 @@ void on_fatal_signal(int signal, siginfo_t* info, void*) {
   const DeathNotice* notice = signal == SIGXCPU ? current_hang : current_crash;
   remove_unfinished_output();
   TemporaryRoot::remove();
+  if (is_limit_of_processor_time(signal, *info)) {
+    say(errors, "seedbed: error: @why@; nothing was decided\n",
+        describe_shortage(Shortage::kProcessorTime));
+    _exit(kExitInconclusive);
+  }
   if (signal != SIGXCPU && has_run_out_of_memory()) {
     say(errors, "seedbed: error: @why@\n", kOutOfMemoryMessage);
     _exit(kExitInconclusive);

@@ -133,7 +133,12 @@ fs::path kept_reproducers(const Context& context) {
   const fs::path own = regressions_directory(context);
   const fs::path came_along = context.program.reproducers;
   std::error_code ignored;
-  return fs::is_directory(own, ignored) || came_along.empty() ? own : came_along;
+  if (context.program.name != Program().name)
+    return fs::is_directory(own, ignored) || came_along.empty() ? own : came_along;
+  // Seedbed's own reproducers say nothing about a user's project.
+  const fs::path clone = fs::weakly_canonical(own / ".." / "..", ignored);
+  const fs::path within = fs::current_path(ignored).lexically_relative(clone);
+  return within.empty() || *within.begin() == ".." ? fs::path(kProjectReproducers) : own;
 }
 
 }  // namespace seedbed

@@ -40,7 +40,7 @@ std::filesystem::path regressions_directory(const Context& context);
 std::filesystem::path place_in(const std::filesystem::path& directory, const std::string& name);
 
 // The folder to replay by default: regressions_directory() or, if it does not exist, the
-// reproducers installed with the program.
+// reproducers installed with the program. Those of Seedbed itself count only within its clone.
 std::filesystem::path kept_reproducers(const Context& context);
 
 }  // namespace seedbed

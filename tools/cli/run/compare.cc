@@ -53,7 +53,10 @@ int compare(const CompareArguments& arguments, const Context& context) {
   } else {
     fmt::print("{}", comparison_tables(all));
   }
-  return interrupted() ? kExitInterrupted : kExitExpected;
+  ExitCode code = kExitExpected;
+  std::fflush(stdout);
+  for (const Compared& one : all) judge_verdicts(one, context.program.name, code);
+  return interrupted() ? kExitInterrupted : code;
 }
 
 void add_cost_options(CLI::App& verb, CompareArguments& arguments) {

@@ -91,7 +91,7 @@ class SweepCommand {
       plot->write(to_svg(chart));
       plot->commit();
     }
-    return interrupted() ? kExitInterrupted : kExitExpected;
+    return interrupted() ? kExitInterrupted : code_;
   }
 
  private:
@@ -101,6 +101,13 @@ class SweepCommand {
     LoadRequest request = selection.request;
     request.settings = point.assignments;
     point.scenario = load_draft(*selection.draft, request).scenario;
+  }
+
+  // Whoever asks how often a promise breaks expects that it does.
+  bool measures_verdicts() const {
+    return std::ranges::any_of(arguments_.measures, [](const std::string& measure) {
+      return measure.starts_with("verdict:") || measure.starts_with("broken:");
+    });
   }
 
   void warn(std::string_view text) const {
@@ -155,6 +162,7 @@ class SweepCommand {
         so_far.unexpected += compared.measures.verdicts[static_cast<size_t>(verdict)];
       }
       warn_if_cut_off(compared, context_.program.name);
+      if (!measures_verdicts()) judge_verdicts(compared, context_.program.name, code_);
       record(point, compared);
       if (result_.grid.axes.empty()) compared_.push_back(std::move(compared));
     }
@@ -213,6 +221,7 @@ class SweepCommand {
 
   const CompareArguments& arguments_;
   const Context& context_;
+  ExitCode code_ = kExitExpected;
   std::vector<Selection> selections_;
   SweepResult result_;
   Json json_ = Json::array();

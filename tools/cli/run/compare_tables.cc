@@ -110,6 +110,14 @@ void warn_if_cut_off(const Compared& compared, std::string_view program) {
                compared.measures.cut_off);
 }
 
+void judge_verdicts(const Compared& compared, std::string_view program, ExitCode& code) {
+  const Measures& measures = compared.measures;
+  if (measures.unexpected == 0 || code == kExitFinding) return;
+  code = measures.unexpected > measures.inconclusive ? kExitFinding : kExitInconclusive;
+  fmt::print(stderr, "{}: {} had a verdict that it does not expect in {} of {} runs\n", program,
+             plain(compared.name), measures.unexpected, measures.runs());
+}
+
 Json comparison_json(const Compared& compared) {
   const Measures& measures = compared.measures;
   Json json{{"scenario", compared.name}, {"runs", measures.runs()}};

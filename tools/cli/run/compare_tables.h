@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "sim/explore/measure.h"
+#include "tools/cli/common/exit_code.h"
 #include "tools/cli/common/json.h"
 
 namespace seedbed {
@@ -41,6 +42,9 @@ std::string comparison_tables(const std::vector<Compared>& all);
 
 // Warns if a limit has ended one of its runs.
 void warn_if_cut_off(const Compared& compared, std::string_view program);
+
+// Raises `code` to what the verdicts of `compared` call for, and names those on stderr.
+void judge_verdicts(const Compared& compared, std::string_view program, ExitCode& code);
 
 Json comparison_json(const Compared& compared);
 

@@ -351,6 +351,7 @@ RegressFiles files_to_regress(const RegressArguments& arguments, const Context& 
   if (arguments.directory) return {*arguments.directory, files_in(*arguments.directory)};
   if (!fs::is_directory(kUsersReproducers)) {
     const fs::path kept = kept_reproducers(context);
+    if (!fs::is_directory(kept)) return {kUsersReproducers, {}};
     return {kept, files_in(kept), kept != kProjectReproducers};
   }
   std::vector<fs::path> files = files_in(kUsersReproducers);
@@ -416,8 +417,7 @@ void add_regress(CLI::App& app, const Context& context, Command* chosen) {
                "  seedbed regress scenarios/regressions --json");
   verb.add_option("DIR", arguments->directory,
                   "A folder of reproducers, or one reproducer [seedbed_reproducers and "
-                  "scenarios/regressions, or else "
-                  "those that came with this program]");
+                  "scenarios/regressions]");
   verb.add_flag("--renew", arguments->renew,
                 "Rewrite each reproducer that no longer fits, with the present scenario and "
                 "requests. One that fails with those is never rewritten");

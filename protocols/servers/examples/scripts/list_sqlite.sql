@@ -5,12 +5,11 @@ SELECT json_object(
   'is_generated', c.type LIKE '%int%' AND (
     c.pk = 1 AND (SELECT max(pk) FROM pragma_table_info(t.name)) = 1
     OR c.name IN (SELECT "from" FROM pragma_foreign_key_list(t.name))))
--- A virtual table has no root page. It keeps its index in tables that begin with its name.
-FROM (SELECT name FROM sqlite_master own
-      WHERE type = 'table' AND rootpage > 0 AND name NOT LIKE 'sqlite\_%' ESCAPE '\'
-        AND NOT EXISTS (SELECT 1 FROM sqlite_master v
-                        WHERE v.type = 'table' AND v.rootpage = 0
-                          AND instr(own.name, v.name || '_') = 1)) t
+-- A virtual table keeps its data in tables of the type "shadow". Most depend on the order of the
+-- writes, but two of a full-text index have one row for each document.
+FROM (SELECT name FROM pragma_table_list
+      WHERE schema = 'main' AND name NOT LIKE 'sqlite\_%' ESCAPE '\'
+        AND (type = 'table' OR type = 'shadow' AND (name GLOB '*_content' OR name GLOB '*_docsize'))) t
 CROSS JOIN pragma_table_info(t.name) c
 UNION ALL
 SELECT json_object('is_complete', 1)

@@ -1,8 +1,5 @@
--- Returns a line for each key without an expiry, or for each of its members: the key's pattern, a
--- tab and an object. With more than ARGV[1] such lines, it returns only their number.
-local limit = tonumber(ARGV[1])
-local sizes = {list = 'LLEN', set = 'SCARD', zset = 'ZCARD', stream = 'XLEN'}
-local lines, count = {}, 0
+-- Returns a line for each key, or for each of its members: the key's pattern, a tab and an object.
+local lines = {}
 
 local function fields_of(flat)
   local row = {}
@@ -43,15 +40,12 @@ end
 for database in redis.call('INFO', 'keyspace'):gmatch('db(%d+):') do
   redis.call('SELECT', database)
   for _, key in ipairs(redis.call('KEYS', '*')) do
-    if redis.call('PTTL', key) == -1 then
-      local kind = redis.call('TYPE', key).ok
-      count = count + (sizes[kind] and redis.call(sizes[kind], key) or 1)
-      for _, row in ipairs(count <= limit and rows_of(key, kind) or {}) do
-        row.key = key
-        if database ~= '0' then row.database = tonumber(database) end
-        lines[#lines + 1] = pattern_of(key) .. '\t' .. cjson.encode(row) .. '\n'
-      end
+    local expires = redis.call('PTTL', key) ~= -1 or nil
+    for _, row in ipairs(rows_of(key, redis.call('TYPE', key).ok)) do
+      row.key, row['(expires)'] = key, expires
+      if database ~= '0' then row.database = tonumber(database) end
+      lines[#lines + 1] = pattern_of(key) .. '\t' .. cjson.encode(row) .. '\n'
     end
   end
 end
-return 'seedbed_begin\n' .. (count <= limit and table.concat(lines) or count .. '\n') .. 'seedbed_end'
+return 'seedbed_begin\n' .. table.concat(lines) .. 'seedbed_end'

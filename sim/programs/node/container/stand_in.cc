@@ -9,6 +9,7 @@
 
 #include "sim/core/guard.h"
 #include "sim/os/process/host/host_view.h"
+#include "sim/os/process/runtimes.h"
 #include "sim/programs/node/machine.h"
 #include "sim/programs/node/node_setup.h"
 
@@ -101,8 +102,15 @@ std::vector<std::string> variables_kept_from(const RolePlan& role) {
 
 Breakdown blame_stand_in(const Machine& machine, Breakdown failure, int status) {
   const RolePlan& role = machine.plan();
-  if (failure.kind != Breakdown::Kind::kFailed || !role.container || machine.shared().has_had_fault)
+  if (failure.kind != Breakdown::Kind::kFailed) return failure;
+  if (!role.image && !machine.shared().has_had_fault && lacks_module(failure.output)) {
+    failure.kind = Breakdown::Kind::kNotTested;
+    failure.cause = Cause::kStandIn;
+    failure.what += ". It needs a module that is not installed on this host";
+    if (role.container && role.container->could_use_image) failure.what += kAdviceOfImages;
     return failure;
+  }
+  if (!role.container || machine.shared().has_had_fault) return failure;
   if (const std::string race = early_start_of(machine);
       status != 0 && !lacks_program(status) && !race.empty()) {
     failure.what += ". " + race;

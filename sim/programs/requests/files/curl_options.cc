@@ -26,7 +26,8 @@ constexpr std::string_view kOptionsWithArgument =
     "trace-ascii unix-socket keepalive-time expect100-timeout speed-limit speed-time time-cond "
     "continue-at proto proto-redir proto-default tls-max netrc-file aws-sigv4 variable rate "
     "local-port parallel-max request-target etag-save etag-compare pinnedpubkey socks5";
-constexpr std::array<std::pair<char, std::string_view>, 13> kLongNames{{{'X', "request"},
+constexpr std::array<std::pair<char, std::string_view>, 14> kLongNames{{{'X', "request"},
+                                                                        {'L', "location"},
                                                                         {'H', "header"},
                                                                         {'d', "data"},
                                                                         {'F', "form"},
@@ -121,6 +122,7 @@ class CurlCommand {
     if (name == "request") method_ = ascii_upper(value);
     if (name == "head") implied_method_ = "HEAD";
     if (name == "get") sends_data_in_query_ = true;
+    if (is_among(name, "location location-trusted")) request_.set_follows_redirects(true);
     if (name == "url") urls_.emplace_back(value);
     if (name == "url-query") query_.push_back(encoded_field(value));
     if (name == "header") add_written_header(value);

@@ -114,10 +114,12 @@ class HttpFileReader {
     const std::string_view text = line();
     if (is_separator_line(text)) {
       name_.clear();
+      follows_redirects_ = true;
       has_request_ = false;
     } else if (is_comment_line(text)) {
       const std::vector<std::string> words = split_words(text, "#/ \t=");
       if (words.size() >= 2 && words[0] == "@name") name_ = words[1];
+      if (!words.empty() && words[0] == "@no-redirect") follows_redirects_ = false;
     } else if (is_definition_line(text)) {
       define();
     } else if (is_about_reply(text) || text.starts_with("< ") || text.starts_with("<{%")) {
@@ -164,6 +166,7 @@ class HttpFileReader {
   void read_request() {
     WrittenRequest written{.line = number()};
     Request& request = written.request;
+    request.set_follows_redirects(std::exchange(follows_redirects_, true));
     read_request_line(written);
     read_headers(*request.mutable_header());
     const bool is_graphql =
@@ -270,8 +273,9 @@ class HttpFileReader {
   size_t at_ = 0;
   RequestFile& file_;
   HttpVariables variables_;
-  std::string name_;          // of the next request
-  bool has_request_ = false;  // the present block has added one
+  std::string name_;               // of the next request
+  bool follows_redirects_ = true;  // of the next request; editors do by default
+  bool has_request_ = false;       // the present block has added one
 };
 
 }  // namespace

@@ -35,6 +35,14 @@ void RequestFile::refuse(size_t line, std::string_view what) const {
 void RequestFile::leave_out(size_t line, std::string_view why) {
   if (shared.left_out.size() >= kMaxRequests) refuse(line, "too many requests cannot be sent");
   shared.left_out.push_back(fmt::format("the request of {}:{} is left out: {}", name_, line, why));
+  shared.unsent.push_back(unsent_request(fmt::format("{}:{}", name_, line), why));
+}
+
+Unsent unsent_request(const std::string& place, std::string_view why) {
+  Unsent unsent;
+  unsent.set_place(place);
+  unsent.set_why(std::string(why));
+  return unsent;
 }
 
 void RequestFile::spend(size_t bytes, size_t line) {

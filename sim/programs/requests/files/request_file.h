@@ -31,6 +31,7 @@ struct SharedReading {
   std::map<std::string, std::string> private_values = {};
   std::map<std::string, size_t> captured_names = {};  // how often each was wanted
   std::vector<std::string> left_out = {};
+  std::vector<Unsent> unsent = {};  // the gaps among those
 };
 
 class RequestFile {
@@ -40,7 +41,7 @@ class RequestFile {
 
   // Throws ConfigError, which begins with the file and, unless that is 0, the line.
   [[noreturn]] void refuse(size_t line, std::string_view what) const;
-  // Notes that the request of `line` is missing.
+  // Notes that the request of `line` cannot be sent, which is a gap.
   void leave_out(size_t line, std::string_view why);
 
   // Counts the work of variables and included files, and throws once it exceeds the limit.
@@ -68,6 +69,8 @@ class RequestFile {
   size_t spent_bytes_ = 0;
   std::map<std::pair<size_t, std::string>, std::string> captures_;  // by request and selection
 };
+
+Unsent unsent_request(const std::string& place, std::string_view why);
 
 // The most requests that a scenario can have.
 inline constexpr size_t kMaxRequests = 200;

@@ -63,16 +63,20 @@ std::string url_with_host(const std::string& url,
   return origin == origins.end() ? url : origin->second + url;
 }
 
+constexpr std::string_view kNoPortsTell = "no `ports` tell which service is meant";
+
+bool may_be_service(const std::string& host) {
+  return host.empty() || host.starts_with("{{") || is_local_host(before(host, ":"));
+}
+
 std::string sentence_on_host(const RequestFile& file, const std::string& host,
                              const std::vector<std::string>& places) {
   const bool is_one = places.size() == 1;
-  const bool is_open = host.empty() || host.starts_with("{{") || is_local_host(before(host, ":"));
-  return fmt::format(
-      "{} to {} {} left out, because {} ({})",
-      is_one ? "a request" : fmt::format("{} requests", places.size()),
-      host.empty() ? "a path without a host" : host, is_one ? "is" : "are",
-      is_open ? "no `ports` tell which service is meant" : "that is none of the services",
-      file.is_recording ? file.name() : join_first(places, 3));
+  return fmt::format("{} to {} {} left out, because {} ({})",
+                     is_one ? "a request" : fmt::format("{} requests", places.size()),
+                     host.empty() ? "a path without a host" : host, is_one ? "is" : "are",
+                     may_be_service(host) ? kNoPortsTell : "that is none of the services",
+                     file.is_recording ? file.name() : join_first(places, 3));
 }
 
 // A page may ask dozens of other hosts, which then share a sentence.
@@ -82,6 +86,8 @@ void note_outside_hosts(RequestFile& file,
   constexpr size_t kMaxNamedHosts = 100;
   std::vector<std::string> hosts;
   for (const auto& [host, places] : places_by_host) {
+    if (may_be_service(host))
+      file.shared.unsent.push_back(unsent_request(places.front(), kNoPortsTell));
     if (places_by_host.size() <= kMaxSentences) {
       file.shared.left_out.push_back(sentence_on_host(file, host, places));
     } else {
@@ -163,6 +169,7 @@ void read_request_files(Scenario& scenario, const RequestSources& sources) {
   examples.clear_file();
   for (Request& request : requests) *examples.add_request() = std::move(request);
   for (std::string& sentence : shared.left_out) examples.add_left_out(std::move(sentence));
+  examples.mutable_unsent()->Add(shared.unsent.begin(), shared.unsent.end());
 }
 
 }  // namespace seedbed::examples

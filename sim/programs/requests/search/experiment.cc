@@ -12,7 +12,7 @@
 namespace seedbed::examples {
 namespace {
 
-constexpr uint32_t kMaxMessagePoints = 32;
+// A thread passes thousands of places in a request, so the trials take a sample of them.
 constexpr uint32_t kMaxStallPoints = 100;
 // A held request waits for twice the time of a whole one, and for this much background work.
 constexpr uint32_t kExtraHoldMs = 100;
@@ -37,6 +37,14 @@ bool was_acknowledged(const TrialResult& result, uint32_t request) {
   return std::ranges::any_of(result.outcome().answer(), [&](const Answer& answer) {
     return answer.request() == request && is_success(answer.status());
   });
+}
+
+// So many of the points from 1 to `count`, evenly spread.
+std::vector<uint32_t> points_among(uint32_t count, uint32_t limit = UINT32_MAX) {
+  std::vector<uint32_t> points;
+  for (uint64_t i = 1, tried = std::min(count, limit); i <= tried; ++i)
+    points.push_back(static_cast<uint32_t>(i * count / tried));
+  return points;
 }
 
 }  // namespace
@@ -85,17 +93,6 @@ void Experiment::vary(const Order& order) {
   if (!learn_from(other, Start::kOtherSeed)) learn_from(serial_trial(order), Start::kOtherSeed);
 }
 
-std::vector<uint32_t> Experiment::points_among(uint32_t count, uint32_t limit) {
-  if (count > limit) {
-    state_.note(fmt::format("{} has {} points at which it can be held, and only {} were tried",
-                            base_.tested(0).name(), count, limit));
-  }
-  std::vector<uint32_t> points;
-  for (uint64_t i = 1, tried = std::min(count, limit); i <= tried; ++i)
-    points.push_back(static_cast<uint32_t>(i * count / tried));
-  return points;
-}
-
 bool Experiment::overlap() {
   Order all(static_cast<size_t>(base_.tested_size()));
   std::iota(all.begin(), all.end(), 0);
@@ -104,7 +101,7 @@ bool Experiment::overlap() {
   Trial trial = base_;
   trial.set_way(Trial::HOLD);
   trial.set_hold_ms(2 * whole.longest_ms() + kExtraHoldMs);
-  if (fails_at_any(trial, points_among(whole.message_size(), kMaxMessagePoints))) return true;
+  if (fails_at_any(trial, points_among(whole.message_size()))) return true;
   if (all.size() == 1) return false;
   if (!whole.message().empty() && fails_at_any(trial, {0})) return true;
   trial.set_way(Trial::AT_ONCE);
@@ -121,7 +118,12 @@ std::vector<uint32_t> Experiment::begin_stalls() {
   state_.keep(base_, base_.before_size() + 1, start_);
   Trial counting = serial_trial({0});
   counting.set_way(Trial::STALL);
-  return points_among(run(counting).places(), kMaxStallPoints);
+  const uint32_t places = run(counting).places();
+  if (places > kMaxStallPoints) {
+    state_.note_limit(fmt::format("{} has {} places for a stall, of which {} were tried",
+                                  base_.tested(0).name(), places, kMaxStallPoints));
+  }
+  return points_among(places, kMaxStallPoints);
 }
 
 bool Experiment::fails_at_any(Trial trial, const std::vector<uint32_t>& points) {
@@ -145,7 +147,7 @@ bool Experiment::cut() {
   const bool has_known_effects = std::ranges::all_of(whole.message(), &Message::has_known_effect);
   const bool has_messages = !whole.message().empty();
   const std::vector<uint32_t> points =
-      has_messages ? points_among(whole.message_size(), kMaxMessagePoints) : begin_stalls();
+      has_messages ? points_among(whole.message_size()) : begin_stalls();
   if (has_messages && fails_at_any(trial, points)) return true;
   trial.set_way(has_messages ? Trial::KILL : Trial::KILL_IN_STALL);
   trial.set_hold_ms(kExtraHoldMs);
@@ -182,15 +184,20 @@ bool Experiment::fails(Trial trial) {
   state_.note_use_of_patterns(judged->differences);
   // Each further step costs more, so it is taken only while the mismatch remains.
   const auto judge_anew = [&] { return judged = judge(trial, state_.masks_with_patterns()); };
-  while (judge_anew() && std::ranges::count(varied_, judged->nearest.order) == 0) {
-    if (state_.is_known(trial, judged->differences)) return true;
+  const auto ends_trials = [&] {
+    return !state_.looks_past_rows || !are_only_in_rows(judged->differences);
+  };
+  if (judge_anew() && !ends_trials() && state_.is_known(trial, judged->differences)) return false;
+  while (judged && std::ranges::count(varied_, judged->nearest.order) == 0) {
+    if (state_.is_known(trial, judged->differences)) return ends_trials();
     vary(varied_.emplace_back(judged->nearest.order));
+    judge_anew();
   }
   trial.set_wait_ms(std::max(trial.wait_ms(), state_.long_wait_ms()));
   if (!judged || !judge_anew() || is_repaired_later(judged->trial)) return false;
   if (!state_.is_known(trial, judged->differences))
     state_.report(judged->trial, judged->differences);
-  return true;
+  return ends_trials();
 }
 
 // One long trial is cheap beside all the serial trials that it would need to prove a mismatch.
@@ -202,8 +209,8 @@ bool Experiment::is_repaired_later(const Trial& judged) {
   const TrialResult& result = run(patient);
   if (!result.is_finished() || mismatch_of(judged, result.outcome(), state_.masks_with_patterns()))
     return false;
-  state_.note(fmt::format("What a cut left of {} was repaired only after more than {} s",
-                          subject_of(judged), judged.wait_ms() / 1000));
+  state_.note_limit(fmt::format("What a cut left of {} was repaired only after more than {} s",
+                                subject_of(judged), judged.wait_ms() / 1000));
   return true;
 }
 

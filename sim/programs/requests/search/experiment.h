@@ -30,7 +30,7 @@ class Experiment {
   void learn_masks(const Order& order);
 
   // These try all points of the first tested request. They end at a mismatch and return true. It is
-  // reported, unless it repeats an earlier finding.
+  // reported, unless it repeats an earlier finding. See also SearchState::looks_past_rows.
   bool overlap();
   bool cut();
 
@@ -51,7 +51,6 @@ class Experiment {
 
   Trial serial_trial(const Order& order) const;
   const TrialResult& run(const Trial& trial) { return state_.run(trial, start_); }
-  std::vector<uint32_t> points_among(uint32_t count, uint32_t limit);
   std::vector<uint32_t> begin_stalls();
   bool fails_at_any(Trial trial, const std::vector<uint32_t>& points);
   bool is_repaired_later(const Trial& judged);

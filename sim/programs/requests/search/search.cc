@@ -22,12 +22,45 @@ Summary summary_after(SearchState& state, const std::function<void()>& work) {
   return state.finish(/*is_complete=*/true);
 }
 
-void describe_requests(const TrialResult& once, Summary& summary) {
-  for (const Request& request : once.linked()) {
-    if (!is_success(request.recorded().status()))
-      summary.add_never_succeeded(refusal_in_words(request, request.recorded()));
+// A refusal is intended if the recording has it too, or if such a request succeeds elsewhere, as a
+// read does before its object is deleted.
+bool is_intended_refusal(const Request& example, const Request& sent, const TrialResult& once) {
+  const auto is_successful_twin = [&](const Request& other) {
+    return other.name() == sent.name() && is_success(other.recorded().status());
+  };
+  return (example.has_recorded() && example.recorded().status() == sent.recorded().status()) ||
+         std::ranges::any_of(once.linked(), is_successful_twin);
+}
+
+void describe_requests(const TrialResult& once, SearchState& state) {
+  for (const Unsent& unsent : state.examples().unsent()) {
+    state.add_gap(
+        {.kind = Gap::Kind::kUnsentRequest,
+         .subject = unsent.place(),
+         .cause = fmt::format("the request of {} was not sent: {}", unsent.place(), unsent.why()),
+         .remedy = "Write it as a plain HTTP request to a service, or remove it"});
+  }
+  for (int i = 0; i < once.linked_size(); ++i) {
+    const Request& request = once.linked(i);
+    const Reply& reply = request.recorded();
     for (const Capture& capture : request.capture())
-      summary.add_followed(fmt::format("{} of {}", capture.selection(), request.name()));
+      state.summary.add_followed(fmt::format("{} of {}", capture.selection(), request.name()));
+    if (is_success(reply.status())) continue;
+    if (reply.is_endless() && has_safe_method(request)) {
+      state.note_limit(fmt::format("{} ({}) is an endless stream, and was left out", request.name(),
+                                   request.place()));
+      continue;
+    }
+    state.summary.add_never_succeeded(refusal_in_words(request, reply));
+    if (is_intended_refusal(state.examples().request(i), request, once)) continue;
+    state.add_gap(
+        {.kind = Gap::Kind::kNeverOk,
+         .subject = request.name(),
+         .cause =
+             "a request never succeeded, so it was not tested: " + refusal_in_words(request, reply),
+         .remedy = is_redirect(reply.status())
+                       ? "Send it to the place that the redirect names, or give curl the option -L"
+                       : "Repair it, or put the requests that it needs before it"});
   }
 }
 
@@ -130,9 +163,10 @@ Summary search(const Scenario& scenario, const SearchOptions& options) {
   SearchState state(scenario, options);
   state.summary.set_requests(static_cast<uint32_t>(state.examples().request_size()));
   state.work = "each request once";
+  state.looks_past_rows = true;
   return summary_after(state, [&] {
     const TrialResult once = state.send_each_once();
-    describe_requests(once, state.summary);
+    describe_requests(once, state);
     if (!once.reason().empty()) return options.on_finding(scenario);
     search_steps(state, Visit(once.linked()));
   });

@@ -20,6 +20,12 @@ std::set<std::string> subjects_in(const std::vector<Difference>& differences) {
   return subjects;
 }
 
+std::set<std::string> names_in(const Trial& trial) {
+  std::set<std::string> names;
+  for (const Request& request : trial.tested()) names.insert(request.name());
+  return names;
+}
+
 }  // namespace
 
 void add_once(google::protobuf::RepeatedPtrField<std::string>& list, const std::string& text) {
@@ -65,16 +71,42 @@ const TrialResult& SearchState::run(const Trial& trial, Start start) {
   count_trial();
   const TrialResult& result = results_[key] = runner_of(start).run(trial);
   masks.labels.insert(result.generated_column().begin(), result.generated_column().end());
-  for (const std::string& sentence : result.note()) note(sentence);
+  // Another trial takes the place of a kill without a restart, and a variation only adds masks.
+  const bool is_optional =
+      (is_cut(trial) && !trial.repeats()) || trial.delay_ms() > 0 || start == Start::kOtherSeed;
+  if (!is_optional) add_gaps_of(trial, result);
   for (const Probe& probe : result.probe())
     probes_[probe.name()] = std::max(probes_[probe.name()], probe.count());
   note_other_checks(trial, result, start);
   return result;
 }
 
+void SearchState::add_gaps_of(const Trial& trial, const TrialResult& result) {
+  for (const Unread& unread : result.unread()) {
+    add_gap({.kind = Gap::Kind::kUnreadRows,
+             .subject = unread.subject(),
+             .cause = fmt::format("{} could not be read, so its rows were not compared: {}",
+                                  unread.subject(), unread.why()),
+             .remedy = "Name a client that can read it in options.examples.database, and end "
+                       "transactions that lock it"});
+  }
+  for (const std::string& read : result.cut_read()) {
+    add_gap({.kind = Gap::Kind::kLongReply,
+             .subject = read,
+             .cause = fmt::format("only the first 512 KiB of the reply to {} were compared", read),
+             .remedy = "Let that request ask for less, such as for one page"});
+  }
+  const bool has_passed = result.is_finished() && result.reason().empty();
+  if (has_passed || result.lacks_rows() || !result.failed_check().empty()) return;
+  const std::string requests = subject_of(trial);
+  add_gap({.kind = Gap::Kind::kUnjudgedTrial,
+           .subject = requests,
+           .cause = fmt::format("a trial{} came to no verdict: {}",
+                                requests.empty() ? "" : " of " + requests, result.reason()),
+           .remedy = "Remove that obstacle"});
+}
+
 void SearchState::note_other_checks(const Trial& trial, const TrialResult& result, Start start) {
-  if (!result.is_finished() && result.failed_check().empty() && unfinished_trials_++ == 0)
-    first_unfinished_ = result.reason();
   // A reproducer must be the same run, and a service that stays down cannot finish its work.
   const bool can_be_reported = start == (has_stall(trial) ? Start::kWithStalls : Start::kUsual) &&
                                (!is_cut(trial) || trial.repeats());
@@ -97,7 +129,9 @@ bool SearchState::is_known(const Trial& trial, const std::vector<Difference>& di
   const std::set<std::string> subjects = subjects_in(differences);
   return std::ranges::any_of(findings_, [&](const Finding& known) {
     const auto is_shared = [&](const Request& one) { return known.names.contains(one.name()); };
-    return known.check == check_of(trial) && std::ranges::any_of(trial.tested(), is_shared) &&
+    if (known.check != check_of(trial)) return false;
+    if (are_only_in_rows(differences) && known.names == names_in(trial)) return true;
+    return std::ranges::any_of(trial.tested(), is_shared) &&
            std::ranges::includes(known.subjects, subjects);
   });
 }
@@ -124,8 +158,8 @@ void SearchState::note_use_of_patterns(const std::vector<Difference>& difference
 }
 
 void SearchState::report(Trial trial, const std::vector<Difference>& differences) {
-  Finding& finding = findings_.emplace_back(Finding{check_of(trial), {}, subjects_in(differences)});
-  for (const Request& request : trial.tested()) finding.names.insert(request.name());
+  findings_.push_back({check_of(trial), names_in(trial), subjects_in(differences)});
+  trial.set_differs_only_in_rows(are_only_in_rows(differences));
   if (!trial.allowed().empty())
     trial.mutable_masked()->Add(masks.labels.begin(), masks.labels.end());
   Scenario found = deep_copy(scenario_);
@@ -135,19 +169,31 @@ void SearchState::report(Trial trial, const std::vector<Difference>& differences
   options_.on_finding(found);
 }
 
-void SearchState::note(const std::string& sentence) { add_once(*summary.mutable_note(), sentence); }
+void SearchState::note_limit(const std::string& sentence) {
+  add_once(*summary.mutable_note(), sentence);
+}
+
+void SearchState::add_gap(const Gap& gap) {
+  const std::string kind(to_string(gap.kind));
+  const auto is_same = [&](const SearchGap& one) {
+    return one.kind() == kind && one.subject() == gap.subject;
+  };
+  if (std::ranges::any_of(summary.gap(), is_same) || declares_gap(scenario_.data, gap)) return;
+  SearchGap& added = *summary.add_gap();
+  added.set_kind(kind);
+  added.set_subject(gap.subject);
+  added.set_cause(gap.cause);
+  added.set_remedy(gap.remedy);
+}
 
 Summary SearchState::finish(bool is_complete) {
   for (const auto& [start, runner] : runners_) {
     if (!runner.obstacle().empty())
-      note("Trials were slow, because they could not continue a snapshot: " + runner.obstacle());
-  }
-  if (unfinished_trials_ > 0) {
-    note(fmt::format("{} of the trials ended early, and were not judged. In the first, {}",
-                     unfinished_trials_, first_unfinished_));
+      note_limit("Trials were slow, because they could not continue a snapshot: " +
+                 runner.obstacle());
   }
   for (const std::string& sentence : options_.describe_probes({probes_.begin(), probes_.end()}))
-    note(sentence);
+    note_limit(sentence);
   summary.set_is_complete(is_complete);
   summary.mutable_masked()->Add(masks.labels.begin(), masks.labels.end());
   return summary;

@@ -11,6 +11,7 @@
 #include "sim/programs/requests/comparison.h"
 #include "sim/programs/requests/search/search.h"
 #include "sim/programs/requests/search/trial_runner.h"
+#include "sim/run/gaps/gaps.h"
 
 namespace seedbed::examples {
 
@@ -42,6 +43,7 @@ class SearchState {
   void forget_findings();
 
   // True if a finding of the same check has one of these requests, and differs in the same places.
+  // If only rows differ, any finding of that check with the same requests counts too.
   bool is_known(const Trial& trial, const std::vector<Difference>& differences) const;
   // True if the user has accepted all differences of these requests.
   bool is_accepted(const Trial& trial);
@@ -49,10 +51,14 @@ class SearchState {
   void report(Trial trial, const std::vector<Difference>& differences);
   // Names in the summary the user's patterns that excuse one of these.
   void note_use_of_patterns(const std::vector<Difference>& differences);
-  // Adds a sentence to the summary, once.
-  void note(const std::string& sentence);
+  // Names in the summary a limit of the method that the search has met, once.
+  void note_limit(const std::string& sentence);
+  // Records that a part of this test was left out, once for each kind and subject.
+  void add_gap(const Gap& gap);
   Summary finish(bool is_complete);
 
+  // A difference that shows only in rows may be harmless, so the trials of its requests go on.
+  bool looks_past_rows = false;
   Masks masks;  // without the user's patterns
   Summary summary;
   std::string work;  // for the display of progress
@@ -66,6 +72,7 @@ class SearchState {
 
   TrialRunner& runner_of(Start start);
   void count_trial();
+  void add_gaps_of(const Trial& trial, const TrialResult& result);
   void note_other_checks(const Trial& trial, const TrialResult& result, Start start);
 
   const Scenario& scenario_;
@@ -77,8 +84,6 @@ class SearchState {
   std::vector<Finding> findings_;
   std::set<std::string> failed_checks_;  // other than the comparison
   std::map<std::string, uint64_t> probes_;
-  uint32_t unfinished_trials_ = 0;
-  std::string first_unfinished_;
 };
 
 void add_once(google::protobuf::RepeatedPtrField<std::string>& list, const std::string& text);

@@ -8,6 +8,7 @@
 #include "sim/core/strings.h"
 #include "sim/programs/requests/records.h"
 #include "sim/programs/requests/search/experiment.h"
+#include "sim/programs/requests/search/unseen_change.h"
 #include "sim/programs/requests/slots.h"
 
 namespace seedbed::examples {
@@ -32,6 +33,7 @@ struct Footprint {
   uint32_t largest_number = 0;  // in those rows, up to kMaxRepeats
   uint32_t wait_ms = 0;
   bool is_read_by_repetition = false;
+  std::string unseen_change;    // why it seems to change something although `written` is empty
   std::vector<UserKind> kinds;  // of the other users that can take the step
 };
 
@@ -92,6 +94,7 @@ class StepSearch {
     for (step_ = 0; step_ < visit_.steps.size(); ++step_) {
       if (!step().writes && footprint().peers.size() > 1) overlap_with_later_steps();
     }
+    for (step_ = 0; step_ < visit_.steps.size(); ++step_) add_gap_of_control();
   }
 
  private:
@@ -137,8 +140,10 @@ class StepSearch {
     trial.set_wait_ms(footprint().wait_ms = wait_for_background_work(trial));
     find_names(trial);
     bool is_visible = examine_effect(trial);
+    if (!is_visible && !is_safe && !visit_.is_login(step_))
+      footprint().unseen_change = sign_of_change(state_, trial);
     // A login is slow, and changes nothing that could be compared.
-    if (!is_visible && (step().sets_cookie || !step().request.capture().empty())) return false;
+    if (!is_visible && visit_.is_login(step_)) return false;
     if (!is_visible) {
       // The reply to a repetition may show what no row and no read does.
       footprint().is_read_by_repetition = true;
@@ -148,6 +153,21 @@ class StepSearch {
     if (footprint().peers.size() > 1) Experiment(state_, trial).overlap();
     if (is_visible) Experiment(state_, trial).cut();
     return true;
+  }
+
+  // An effect that only the user's `accept` hides is in `written`, and is no gap.
+  void add_gap_of_control() {
+    const std::string& name = step().request.name();
+    if (footprint().unseen_change.empty() || !footprint().written.empty() ||
+        std::ranges::count(state_.summary.noticed(), name) > 0)
+      return;
+    state_.add_gap(
+        {.kind = Gap::Kind::kUnnoticedEffect,
+         .subject = name,
+         .cause =
+             fmt::format("{} {}, but no row and no reply that is compared shows an effect of it",
+                         name, footprint().unseen_change),
+         .remedy = "Add a request that reads what it changes, or repair it if it changes nothing"});
   }
 
   // Returns true if the outcome shows the effect of the step.

@@ -68,7 +68,7 @@ bool have_common(const std::set<T>& one, const std::set<T>& other) {
 }  // namespace
 
 Visit::Visit(const google::protobuf::RepeatedPtrField<Request>& linked) {
-  std::set<std::string> cookies;
+  std::set<std::pair<std::string, std::string>> cookies;  // their hosts and names
   for (const Request& request : linked) {
     for (const Capture& capture : request.capture()) sources_[capture.variable()] = steps.size();
     texts_.merge(texts_in(request));
@@ -76,10 +76,23 @@ Visit::Visit(const google::protobuf::RepeatedPtrField<Request>& linked) {
     step.has_succeeded = is_success(request.recorded().status());
     for (const ReplyValue& value : values_in(request.recorded())) {
       if (step.has_succeeded && value.selection.starts_with("cookie:"))
-        step.sets_cookie |= cookies.insert(value.name).second || has_password(request);
+        step.sets_cookie |=
+            cookies.emplace(request.host(), value.name).second || has_password(request);
     }
+    step.is_endless = request.recorded().is_endless();
     step.request.clear_recorded();
   }
+}
+
+bool Visit::is_login(size_t step) const {
+  const Request& request = steps[step].request;
+  const auto puts_value_in_header = [&](const VisitStep& later) {
+    return std::ranges::any_of(slots_of(later.request), [&](const Slot& slot) {
+      return slot.is_variable && slot.part == Slot::Part::kHeader && sources_.at(slot.text) == step;
+    });
+  };
+  return steps[step].sets_cookie || (!request.capture().empty() && has_password(request)) ||
+         std::ranges::any_of(steps, puts_value_in_header);
 }
 
 std::vector<size_t> Visit::prefix_of(size_t step) const {
@@ -95,7 +108,7 @@ std::vector<size_t> Visit::prefix_of(size_t step) const {
 std::vector<Request> Visit::reads() const {
   std::vector<Request> reads;
   for (const VisitStep& step : steps) {
-    if (step.request.method() == "GET" &&
+    if (step.request.method() == "GET" && !step.is_endless &&
         std::ranges::count(reads, step.request.name(), &Request::name) == 0)
       reads.push_back(step.request);
   }

@@ -21,6 +21,7 @@ namespace seedbed::examples {
 struct VisitStep {
   Request request;  // without its reply
   bool has_succeeded = false;
+  bool is_endless = false;
   bool sets_cookie = false;  // a new one, or any if it logs in; many services renew theirs always
   // The search fills these in, step by step.
   bool writes = false;
@@ -48,6 +49,8 @@ class Visit {
 
   // The earlier steps that have an effect on later ones.
   std::vector<size_t> prefix_of(size_t step) const;
+  // True if the step begins a session: it gets a cookie, or a token for a password or for a header.
+  bool is_login(size_t step) const;
   // The different requests with a safe method.
   std::vector<Request> reads() const;
   // True if `step` could not be sent without `earlier`. The steps before it must be filled in.

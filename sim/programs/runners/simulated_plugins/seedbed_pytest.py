@@ -192,6 +192,11 @@ class OneTest(Plugin):
         self.report_file = os.open(REPORT_FILE, os.O_WRONLY)
         self.uncollected: dict[str, dict[str, object]] = {}  # --doctest-modules has each file twice
         self.status: int | None = None
+        self.ended_threads: list[str] = []  # pytest has these only in its summary of warnings
+
+    def pytest_warning_recorded(self, warning_message: Any) -> None:
+        if warning_message.category.__name__ == "PytestUnhandledThreadExceptionWarning":
+            self.ended_threads.append(str(warning_message.message))
 
     def send(self, report: object) -> None:
         write(self.report_file, dumps(report).encode())
@@ -236,7 +241,7 @@ class OneTest(Plugin):
             run_finalizers(session, attempts)
         self.send(attempts.result)
         self.status = int(attempts.result["outcome"] == "failed")
-        print("\n" + attempts.failure_text)
+        print("", *self.ended_threads, attempts.failure_text, sep="\n")
         # The end of the session is about the whole suite. Only a thread that keeps Python from
         # exiting, and that a hook may still stop, is this test's business.
         if self.status or sum(not thread.daemon for thread in threading.enumerate()) == 1:
