@@ -1,4 +1,4 @@
-"""adapter.py [confirms]: the kit's adapter for RabbitMQ, for at-least-once-queue."""
+"""adapter.py [confirms] [classic]: the kit's adapter for RabbitMQ, for at-least-once-queue."""
 
 import sys
 from typing import Any
@@ -7,6 +7,7 @@ import pika
 import seedbed_server as kit
 
 PERSISTENT = pika.BasicProperties(delivery_mode=2)
+QUEUE_TYPE = "classic" if "classic" in sys.argv else "quorum"
 
 
 class Adapter:
@@ -17,12 +18,20 @@ class Adapter:
         if "confirms" in sys.argv:
             self.channel.confirm_delivery()
         self.delivery: Any = None
+        self.declared: set[str] = set()
+
+    def declare(self, key: str) -> None:
+        if key not in self.declared:
+            self.channel.queue_declare(key, durable=True, arguments={"x-queue-type": QUEUE_TYPE})
+            self.declared.add(key)
 
     def enqueue(self, key: str, value: str) -> object:
+        self.declare(key)
         self.channel.basic_publish("", key, value, PERSISTENT, mandatory=True)
         return kit.OK
 
     def dequeue(self, key: str) -> object:
+        self.declare(key)
         self.delivery, _, body = self.channel.basic_get(key)
         return body or kit.EMPTY
 

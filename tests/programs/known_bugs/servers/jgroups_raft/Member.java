@@ -86,6 +86,11 @@ public final class Member implements StateMachine {
   }
 
   public static void main(String[] arguments) throws Exception {
+    // The threads of JGroups would keep a member alive that has failed to start.
+    Thread.currentThread().setUncaughtExceptionHandler((thread, error) -> {
+      error.printStackTrace();
+      System.exit(1);
+    });
     Member member;
     while (true) {
       member = new Member();
