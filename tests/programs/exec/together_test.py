@@ -219,6 +219,18 @@ class GoogleTestTogether(TogetherCase):
         self.exec("--seeds", "2", "./a.out", "--gtest_filter=A.Typo", code=2)
         self.exec("./a.out", "--gtest_filter=A.Typo")
 
+    def test_tests_that_cannot_be_judged_together_do_not_pass(self):
+        self.write("a.cc", """#include <gtest/gtest.h>
+            static volatile bool spins;
+            TEST(A, Sets) { spins = true; }
+            TEST(A, Spins) { while (spins) {} }""")
+        self.call("c++", "a.cc", "-lgtest_main", "-lgtest", "-pthread")
+        words = ("--suite", "--seeds", "1", "--run-timeout", "5s", "--junit", "r.xml")
+        done = self.exec(*words, "./a.out", code=2)
+        self.assertRegex(done.stdout, "could not be judged together: .* --alone")
+        self.assertIn('errors="1"', (self.folder / "r.xml").read_text())
+        self.exec(*words, "--alone", "./a.out")
+
 
 @full
 @unittest.skipUnless(shutil.which("npm"), "needs Node.js and npm")

@@ -15,6 +15,7 @@ struct ExecArguments {
   std::optional<std::string> replay;
   std::string suite;  // empty: `command` is one test; "true": the flag has no value
   bool shuffle = false;
+  bool alone = false;
 
   HuntArguments hunt{.twice = "0", .run_timeout = "1h"};
   std::optional<std::string> shrink_time;

@@ -42,6 +42,8 @@ void check_exec_arguments(const ExecArguments& arguments, bool hunts) {
     throw ConfigError("--shard and --junit are for a suite: give --suite");
   if (arguments.suite.empty() && arguments.shuffle)
     throw ConfigError("--shuffle is for a suite: give --suite");
+  if (arguments.alone && (arguments.suite.empty() || arguments.shuffle))
+    throw ConfigError("--alone is for a suite without --shuffle");
   if (!arguments.suite.empty() && (arguments.seed || arguments.replay))
     throw ConfigError("--seed and --replay are for one test, and do not go with --suite");
   if ((hunts && (arguments.seed || arguments.replay)) || (arguments.seed && arguments.replay))

@@ -63,6 +63,7 @@ void add_exec_modes(CLI::App& verb, ExecArguments& arguments) {
                 "name it, as in --suite=pytest");
   verb.add_flag("--shuffle", arguments.shuffle,
                 "Also run the suite's tests together in other orders than COMMAND does");
+  verb.add_flag("--alone", arguments.alone, "Run the suite's tests only alone, and not together");
   add("--shard", arguments.hunt.shard, "K/N", "Run only part K of N of the suite's tests");
   add("--junit", arguments.hunt.reports.junit, "FILE",
       "Write the suite's results to FILE as JUnit XML");

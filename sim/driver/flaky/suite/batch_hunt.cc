@@ -90,7 +90,7 @@ void BatchHunt::form_batches() {
 }
 
 void BatchHunt::run_seeds(std::optional<Duration> time) {
-  form_batches();
+  if (plan_.runs_together) form_batches();
   if (batches_.empty()) return;
   if (plan_.shuffles && !batches_.front().tests->can_shuffle)
     context_.warn("--shuffle has no effect, because this test runner has only one order");
@@ -232,8 +232,7 @@ void BatchHunt::count(Batch& batch, const BatchRun& run, const BatchOutcome& out
 
 void BatchHunt::note_gap(Batch& batch, const std::string& cause) {
   if (context_.interrupted() || std::exchange(batch.is_reported, true)) return;
-  summary_.warnings.push_back(
-      fmt::format("the tests of {} could not be judged together: {}", batch.tests->name, cause));
+  summary_.unjudged.push_back({batch.tests->name, cause});
 }
 
 TestNumbers BatchHunt::compare_with_tests_alone() {

@@ -17,6 +17,7 @@ struct SuitePlan {
   runners::CommandWords command;  // of the whole suite, in the working directory
   FailureSearchOptions search;   // with the seeds of each test, and the time and the workers of all
   bool has_seed_limit = true;    // the user has named the seeds, so a flaky test gets them all
+  bool runs_together = true;     // otherwise each test runs only alone
   bool shuffles = false;         // the tests run together in other orders too
   std::filesystem::path folder;  // for the reproducers
   std::filesystem::path folder_of_binaries;

@@ -102,6 +102,11 @@ struct TestRecord {
 // What the runs of whole batches have left, beside the records.
 struct BatchSummary {
   uint64_t runs = 0;
+  struct Unjudged {
+    std::string name;
+    std::string cause;
+  };
+  std::vector<Unjudged> unjudged;  // each makes the suite inconclusive
   std::vector<std::string> warnings;
   bool needs_binaries = false;  // for a reproducer that no record has
 };

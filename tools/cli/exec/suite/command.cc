@@ -138,6 +138,7 @@ int run_suite(const ExecArguments& arguments, const Context& context) {
                      .command = arguments.command,
                      .search = search,
                      .has_seed_limit = arguments.hunt.seeds.has_value(),
+                     .runs_together = !arguments.alone,
                      .shuffles = arguments.shuffle,
                      .folder = std::filesystem::absolute(arguments.record.value_or(folder.path())),
                      .folder_of_binaries = folder.path(),

@@ -187,8 +187,9 @@ ExitCode SuiteReport::exit_code() const {
   if (has(TestStatus::kNondeterministic)) return kExitNondeterminism;
   if (has(TestStatus::kFlaky) || has(TestStatus::kDisturbed) || has(TestStatus::kAlwaysFails))
     return kExitFinding;
-  return has(TestStatus::kInconclusive) || has(TestStatus::kNotRun) ? kExitInconclusive
-                                                                    : kExitExpected;
+  if (has(TestStatus::kInconclusive) || has(TestStatus::kNotRun) || !together_.unjudged.empty())
+    return kExitInconclusive;
+  return kExitExpected;
 }
 
 std::string SuiteReport::summary() const {
@@ -301,6 +302,12 @@ std::string SuiteReport::text() const {
                         more.empty() ? "" : indented(indented(indented(more))));
   }
   text += (text.empty() ? "" : "\n") + tests_that_need_others();
+  for (const auto& [name, cause] : together_.unjudged) {
+    text += fmt::format(
+        "Inconclusive: the tests of {} could not be judged together: {}. With --alone, only the "
+        "tests alone count.\n",
+        plain(name), plain(cause));
+  }
   for (const std::string& warning : together_.warnings)
     text += fmt::format("Warning: {}.\n", plain(warning));
   return text + summary() + ".\n";
@@ -346,9 +353,13 @@ std::string SuiteReport::json() const {
       test["failures"].push_back(failure_json(record, failure));
     tests.push_back(std::move(test));
   }
+  Json unjudged = Json::array();
+  for (const auto& [name, cause] : together_.unjudged)
+    unjudged.push_back({{"name", name}, {"message", cause}});
   return dump({{"outcome", name_of_exec_outcome(exit_code())},
                {"message", summary()},
                {"runs_together", together_.runs},
+               {"unjudged_batches", unjudged},
                {"warnings", together_.warnings},
                {"tests", tests}});
 }
@@ -366,6 +377,14 @@ std::string SuiteReport::junit() const {
          .message = result.empty() ? words.counted : result,
          .text = details(record) + first_failure(record).output,
          .time = std::chrono::duration_cast<std::chrono::milliseconds>(record.time)});
+  }
+  for (const auto& [name, cause] : together_.unjudged) {
+    const StatusWords& words = words_of_status(TestStatus::kInconclusive);
+    groups[name].push_back({.name = "tests together",
+                            .tag = words.junit_tag,
+                            .type = words.name,
+                            .message = cause,
+                            .text = ""});
   }
   std::vector<JUnitSuite> suites;
   for (auto& [group, cases] : groups) suites.push_back({.name = group, .cases = std::move(cases)});
