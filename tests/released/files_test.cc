@@ -276,6 +276,7 @@ void expect_every_field(const fs::path& files, const std::string& command, const
   static const Regex kItemOfList(R"(/\d+$)");  // another run may have fewer
   for (const auto& field : then.items()) {
     if (kItemOfList.search(field.key())) continue;
+    if (field.key() == "/probes/servers.cut_log_line") continue;  // no line is cut any more
     EXPECT_TRUE(now.contains(nlohmann::json::json_pointer(field.key()))) << field.key();
   }
 }

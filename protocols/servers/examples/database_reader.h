@@ -1,6 +1,6 @@
-// DatabaseReader: finds the changed rows in the databases of options.examples, with each database's own
-// client on its own node. A client keeps running between two reads, so a snapshot saves its start.
-// It also reads the SQLite files of the other services.
+// DatabaseReader: finds the changed rows in the databases of options.examples, with each database's
+// own client on its own node. A client keeps running between two reads, so a snapshot saves its
+// start. It also reads the SQLite files of the other services.
 //
 //   const DatabaseReader::Rows before = reader.read();                       // Blocks.
 //   std::vector<examples::Record> changes = reader.changes_since(before);    // Blocks.

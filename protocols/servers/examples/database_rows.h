@@ -15,8 +15,8 @@
 namespace seedbed::servers {
 
 // JSON objects by subject. A subject without a dot stands for all subjects of that role. Instead of
-// all its rows, a subject may have those that have come since some earlier time, and those that have
-// gone. The latter begin with kMarkOfGoneRow.
+// all its rows, a subject may have those that have come since some earlier time, and those that
+// have gone. The latter begin with kMarkOfGoneRow.
 using DatabaseRows = std::map<std::string, std::multiset<std::string>>;
 
 inline constexpr char kMarkOfGoneRow = '-';

@@ -1,4 +1,5 @@
-// The file system is a VFS of SQLite (https://sqlite.org/vfs.html) with one user, so it has no locks.
+// The file system is a VFS of SQLite (https://sqlite.org/vfs.html) with one user, so it has no
+// locks.
 #include "protocols/servers/examples/sqlite_copy.h"
 
 #include <fmt/format.h>

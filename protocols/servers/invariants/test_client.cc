@@ -9,6 +9,7 @@
 #include "protocols/servers/composer/words.h"
 #include "protocols/servers/servers.pb.h"
 #include "sim/check/payload.h"
+#include "sim/fault/fired_fault.h"
 #include "sim/os/supervisor/trace/tracee.h"
 #include "sim/programs/channels/late_looks.h"
 #include "sim/programs/channels/turns.h"
@@ -95,7 +96,7 @@ class TestsCheck final : public programs::RecordsCheck {
   }
 
   void on_event(const TraceEvent& event) override {
-    fault_has_fired_ |= programs::shows_fired_fault(event);
+    fault_has_fired_ |= shows_fired_fault(event);
     if (event.kind == EventKind::kChoice && event.name == sites::kTurnEvent)
       is_in_final_turn_[event.node] = event.value == 1;
     if (event.kind == EventKind::kChoice && event.name == programs::kLookAgainEvent) {

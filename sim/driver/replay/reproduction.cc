@@ -88,11 +88,14 @@ void compare_failures(const Reproducer& reproducer, const RunResult& result, Rep
 // A file that a bundle does not know counts as absent, which may make any program fail.
 void withdraw_if_bundle_is_short(const Reproducer& reproducer, RunResult& result,
                                  Reproduction& found) {
-  if (reproducer.bundle.empty() || found.outcome != Reproduction::Outcome::kOtherFailure ||
+  const bool is_other_failure = found.outcome == Reproduction::Outcome::kOtherFailure;
+  if (reproducer.bundle.empty() ||
+      (!is_other_failure && result.verdict != Verdict::kInconclusive) ||
       gaps_of_bundle(reproducer.scenario).empty())
     return;
-  found.outcome = Reproduction::Outcome::kNotReproduced;
   found.bundle_is_short = true;
+  if (!is_other_failure) return;
+  found.outcome = Reproduction::Outcome::kNotReproduced;
   result.verdict = Verdict::kInconclusive;
   result.reason = "a program looked for files that the bundle lacks, and then " + result.reason;
 }

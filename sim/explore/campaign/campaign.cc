@@ -103,7 +103,7 @@ class Campaign {
   void spend(std::chrono::nanoseconds core_time);
   void keep_results();
   void bury(Worker& worker);
-  void record_death(const Worker& worker, int status, const rusage& usage);
+  void record_death(const Worker& worker, int status, const rusage& usage, bool met_time_limit);
   void look_at_clocks();
   void look_at_memory();
   void look_at_the_user();
@@ -156,28 +156,16 @@ std::chrono::milliseconds sample_period(std::chrono::milliseconds run_timeout) {
   return std::clamp(run_timeout / 50, UsageClock::kUsualPeriod, std::chrono::milliseconds(500));
 }
 
-std::chrono::nanoseconds time_in(const rusage& usage) {
-  return std::chrono::seconds(usage.ru_utime.tv_sec + usage.ru_stime.tv_sec) +
-         std::chrono::microseconds(usage.ru_utime.tv_usec + usage.ru_stime.tv_usec);
-}
-
 // The processor time of the job that a worker died in. `usage` lacks the programs that were alive.
 std::chrono::nanoseconds time_of_last_job(const Worker& worker, const rusage& usage) {
-  return std::max({time_in(usage), worker.sampled, worker.reported}) - worker.reported;
+  const std::chrono::nanoseconds reaped =
+      std::chrono::seconds(usage.ru_utime.tv_sec + usage.ru_stime.tv_sec) +
+      std::chrono::microseconds(usage.ru_utime.tv_usec + usage.ru_stime.tv_usec);
+  return std::max({reaped, worker.sampled, worker.reported}) - worker.reported;
 }
 
 bool has_met_limit_of_memory(int status) {
   return WIFEXITED(status) && WEXITSTATUS(status) == kOutOfMemoryStatus && has_limit_of_memory();
-}
-
-// At the hard limit the kernel sends SIGKILL. It counts in ticks, so `usage` may be a little lower.
-bool has_met_limit_of_time(int status, const rusage& usage) {
-  if (WIFEXITED(status))
-    return WEXITSTATUS(status) == kOutOfTimeStatus && host_has_limit(RLIMIT_CPU);
-  rlimit limit{};
-  return WTERMSIG(status) == SIGKILL && getrlimit(RLIMIT_CPU, &limit) == 0 &&
-         limit.rlim_max != RLIM_INFINITY &&
-         time_in(usage) + 200ms >= std::chrono::seconds(limit.rlim_max);
 }
 
 void Campaign::start(Worker& worker) {
@@ -332,13 +320,16 @@ void Campaign::keep_results() {
 }
 
 void Campaign::bury(Worker& worker) {
+  bool met_time_limit = ends_at_hard_limit_of_time(worker.pid);
   int status = 0;
   rusage usage{};
   while (wait4(worker.pid, &status, 0, &usage) < 0 && errno == EINTR) {
   }
+  met_time_limit |=
+      WIFEXITED(status) && WEXITSTATUS(status) == kOutOfTimeStatus && host_has_limit(RLIMIT_CPU);
   const bool in_a_run = worker.job.has_value();
-  if (in_a_run && !giving_up_) record_death(worker, status, usage);
-  const bool again = in_a_run || worker.unreadable || has_met_limit_of_time(status, usage);
+  if (in_a_run && !giving_up_) record_death(worker, status, usage, met_time_limit);
+  const bool again = in_a_run || worker.unreadable || met_time_limit;
   if (!again && !giving_up_ && !(WIFEXITED(status) && WEXITSTATUS(status) == 0)) {
     if (has_met_limit_of_memory(status))
       throw HostExhausted(kOutOfMemoryMessage, Shortage::kMemory);
@@ -351,12 +342,13 @@ void Campaign::bury(Worker& worker) {
   if (again && !giving_up_ && !shared_->stop.load()) start(worker);
 }
 
-void Campaign::record_death(const Worker& worker, int status, const rusage& usage) {
+void Campaign::record_death(const Worker& worker, int status, const rusage& usage,
+                            bool met_time_limit) {
   const bool stuck = WIFSIGNALED(status) && WTERMSIG(status) == SIGXCPU;  // TurnWatch
   // The code under test may raise SIGKILL itself.
   const bool was_killed = !worker.ended && WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL &&
                           out_of_memory_kills() > worker.kills_before;
-  const bool is_out_of_time = !worker.ended && has_met_limit_of_time(status, usage);
+  const bool is_out_of_time = !worker.ended && met_time_limit;
   const bool ran_out = was_killed || is_out_of_time || has_met_limit_of_memory(status);
   const Ending ending = ran_out ? ending_of(Verdict::kInconclusive)
                                 : worker.ended.value_or(stuck ? Ending::kHang : Ending::kCrash);

@@ -20,7 +20,8 @@ bool FreshProcess::withdraws(explore::Report& report) {
   const bool is_failure = !report.expected_verdict() && !report.explored() &&
                           report.verdict() < kEndings && ending != ending_of(Verdict::kPass) &&
                           ending != ending_of(Verdict::kInconclusive);
-  // Programs start anew in each run, and a run that differs from its repetition is a finding itself.
+  // Programs start anew in each run, and a run that differs from its repetition is a finding
+  // itself.
   if (!is_failure || subject_of(options_.scenarios[scenario]).is_users_code ||
       !report.nondeterminism().empty() || confirmed_.contains({scenario, report.check()}))
     return false;

@@ -29,8 +29,9 @@ struct Kinship {
   std::vector<bool> one_bug{};  // all failures of the scenario come from one planted bug
 };
 
-// Returns the groups, largest first, with ties broken by the lowest seed. Findings of unrelated
-// scenarios never share a group. The result points into `findings`.
+// Returns the groups, largest first, with ties broken by the lowest seed. Those that only rows of a
+// database show come last. Findings of unrelated scenarios never share a group. The result points
+// into `findings`.
 std::vector<Group> group_findings(const std::vector<CampaignFinding>& findings,
                                   const Kinship& kinship = {});
 

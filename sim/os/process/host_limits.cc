@@ -3,9 +3,11 @@
 #include <fmt/format.h>
 #include <sys/resource.h>
 #include <sys/statvfs.h>
+#include <sys/wait.h>
 
 #include <algorithm>
 #include <cerrno>
+#include <ctime>
 #include <fstream>
 #include <optional>
 #include <string>
@@ -75,6 +77,20 @@ uint64_t out_of_memory_kills() {
     if (const auto count = kills_counted_in(counter_file_of_cgroup(line))) return *count;
   }
   return kills_counted_in("/proc/vmstat").value_or(0);
+}
+
+bool ends_at_hard_limit_of_time(pid_t child) {
+  siginfo_t end{};
+  while (waitid(P_PID, static_cast<id_t>(child), &end, WEXITED | WNOWAIT) < 0 && errno == EINTR) {
+  }
+  rlimit limit{};
+  if (end.si_code != CLD_KILLED || end.si_status != SIGKILL || getrlimit(RLIMIT_CPU, &limit) != 0)
+    return false;
+  // The kernel enforces the limit by the clock CPUCLOCK_PROF, which counts ticks. On a busy machine
+  // it differs much from the time that wait4() reports. The C library has no name for it.
+  const auto ticks = static_cast<clockid_t>(~static_cast<uint32_t>(child) << 3);
+  timespec used{};
+  return clock_gettime(ticks, &used) == 0 && static_cast<rlim_t>(used.tv_sec) >= limit.rlim_max;
 }
 
 bool is_temporary_folder_full() {

@@ -2,6 +2,8 @@
 // shows. Within a run, the caller holds the door.
 #pragma once
 
+#include <sys/types.h>
+
 #include <cstdint>
 
 #include "sim/core/host/shortage.h"
@@ -23,6 +25,10 @@ void note_descriptor(int descriptor);
 // How many processes the kernel has killed for a lack of memory: in this process's cgroup, or else
 // on the machine. Zero if the kernel does not say.
 uint64_t out_of_memory_kills();
+
+// Blocks until `child` has ended, and does not reap it. True if the kernel has killed it at the
+// hard limit of processor time, which it has inherited from this process.
+bool ends_at_hard_limit_of_time(pid_t child);
 
 // True if the file system of the temporary folder has less than 1 MiB free.
 bool is_temporary_folder_full();

@@ -29,9 +29,6 @@ CheckSpec check_of_gaps(HasDataDirectory has_data_directory);
 // Progress, for a workload of the user's own.
 std::unique_ptr<Checker> make_progress_check(const Setup& setup);
 
-// True if `event` begins a fault, or is the loss of a message.
-bool shows_fired_fault(const TraceEvent& event);
-
 // True if `event` evaluates an `always`, or is about an `unreachable`.
 bool is_invariant(const TraceEvent& event);
 

@@ -6,6 +6,7 @@
 #include <sstream>
 
 #include "sim/check/payload.h"
+#include "sim/fault/fired_fault.h"
 #include "sim/programs/checks/checks.h"
 #include "sim/programs/checks/records_view.h"
 #include "sim/programs/checks/refusals.h"
@@ -133,13 +134,6 @@ class ProgramRuns final : public RecordsCheck {
 };
 
 }  // namespace
-
-bool shows_fired_fault(const TraceEvent& event) {
-  if (event.kind != EventKind::kDrop)
-    return event.kind == EventKind::kFaultBegin || event.kind == EventKind::kFault;
-  const auto reason = static_cast<DropReason>(event.value);
-  return reason == DropReason::kLoss || reason == DropReason::kCorrupt;
-}
 
 CheckSpec check_of_programs(const Dialect& dialect, BadOutputIs bad_output) {
   return {"ProgramRuns",

@@ -34,8 +34,8 @@ bool gives_up_optional_health(const Machine& machine, Duration waited);
 // end, or it is that of a container without the policy "always".
 bool has_completed(const Machine& machine);
 
-// True if a failure of the node's server would be a finding now, whatever its restart policy: it has
-// served, no fault can explain the failure, and the scenario does not declare such exits.
+// True if a failure of the node's server would be a finding now, whatever its restart policy: it
+// has served, no fault can explain the failure, and the scenario does not declare such exits.
 bool must_not_fail(const Machine& machine);
 
 // The restart policy of a server, for one incarnation of its node.

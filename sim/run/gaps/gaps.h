@@ -31,14 +31,14 @@ enum class Gap::Kind : uint8_t {
   kOutsideData,  // the role `subject` kept the file `place` outside of the simulated disk
   kNeverRead,    // a model has seen writes, and no operation that could contradict them
   // These follow from the evidence (test_evidence.h):
-  kNoContact,     // no client exchanged data with a server
-  kStrayFaults,   // the doses can strike nothing that the clients use
-  kKeepsExiting,  // the servers of the role `subject` fail again and again, and never serve
-  kUnknownHost,   // the name `subject` did not resolve
-  kEmptyLog,      // only patterns judge, and the role `subject`, or each server, logged nothing
-  kEmptyTables,   // only queries judge, and the tables of the query `subject` never had a row
-  kNoFailover,    // faults struck the leader of the role `subject`, and it never changed
-  kUnknownLeader,  // faults struck only some servers of the role `subject`, and none is known to lead
+  kNoContact,      // no client exchanged data with a server
+  kStrayFaults,    // the doses can strike nothing that the clients use
+  kKeepsExiting,   // the servers of the role `subject` fail again and again, and never serve
+  kUnknownHost,    // the name `subject` did not resolve
+  kEmptyLog,       // only patterns judge, and the role `subject`, or each server, logged nothing
+  kEmptyTables,    // only queries judge, and the tables of the query `subject` never had a row
+  kNoFailover,     // faults struck the leader of the role `subject`, and it never changed
+  kUnknownLeader,  // faults spared some servers of the role `subject`, and none is known to lead
   kOnlyHealth,     // no client ran, and nothing but health was checked
   // The controls of a hunt show these (sim/explore/controls), and they can be declared too:
   kUnnoticedRollback,  // acknowledged writes were thrown away, and no check objected

@@ -69,10 +69,9 @@ TEST(Regress, FailsWithoutACorpusAndWhenABugIsNotShownAnyMore) {
   EXPECT_NE(ran.out.find("no longer breaks VoteOnce"), std::string::npos) << ran.out;
 }
 
-TEST(Regress, SaysFirstWhoseReproducersItReplays) {
+TEST(Regress, ReplaysOnlyTheProjectsOwnReproducers) {
   const Shell shell;
-  const Ran others = shell.run(kProgram + " regress | head -1");
-  EXPECT_TRUE(others.out.starts_with("Replaying Seedbed's own ")) << others.out;
+  EXPECT_EQ(shell.run(kProgram + " regress").code, 5);
   EXPECT_EQ(shell.run("mkdir -p scenarios/regressions; " + kProgram + " regress").code, 5);
   shell.run(kProgram + " run raft/calm --seed 3 --record scenarios/regressions/a.repro");
   const Ran own = shell.run(kProgram + " regress");

@@ -368,9 +368,9 @@ class Dockerfiles(Application):
     def test_a_failure_at_the_start_is_inconclusive_if_steps_were_ignored(self):
         self.write("compose.yaml", f"""
             services:
-              app: {{build: ., command: {PYTHON} -c 'import some_library'}}
+              app: {{build: ., command: {PYTHON} -c 'open("generated.txt")'}}
             """, NO_FAULTS)
-        self.write("Dockerfile", "FROM python\nRUN pip install some_library\n")
+        self.write("Dockerfile", "FROM python\nRUN touch generated.txt\n")
         self.assertIn("without the Dockerfile's RUN in line 2", self.run_project(INCONCLUSIVE))
         self.write("Dockerfile", "FROM python\n")
         self.run_project(FOUND)
@@ -478,7 +478,7 @@ class OutsideWorld(Application):
               workload: {{operations: 1}}
               faults: {{dose: []}}
             """)
-        date = re.search(r"set clocks.start_date to ([-\d]+)", self.hunt(FOUND, 1))
+        date = re.search(r"set clocks.start_date to ([-\d]+)", self.hunt(INCONCLUSIVE, 1))
         self.run_project(PASS, "--set", f"clocks.start_date={date[1]}")
 
 

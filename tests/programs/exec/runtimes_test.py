@@ -59,7 +59,7 @@ class Files(WithServer):
         note = NO_BREAKPOINTS.format("host")
         self.assertIn(note, self.exec("--seeds", "5", "./host", "memory").stderr)
         self.assertIn(note, self.serve("sh -c './host memory; sleep 99'", "hunt", "--seeds", "5",
-                                       "--store", "none", code=0,
+                                       "--store", "none", "--set=expect.gap=only_health", code=0,
                                        options="supervision { stall_percent: 100 }"))
 
     def test_a_refused_call_excuses_a_program_under_any_name(self):

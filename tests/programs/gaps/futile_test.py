@@ -193,7 +193,7 @@ class ComposeFiles(Case):
         self.seedbed(PASS, "compose", "compose.yaml")
 
     def test_a_default_fault_is_no_gap_unless_no_fault_is_left(self):
-        hunt = ("hunt", "compose.yaml", "--seeds=2", *FEW)
+        hunt = ("hunt", "compose.yaml", "--seeds=2", "--set=expect.gap=only_health", *FEW)
         self.write("compose.yaml", self.SERVICE)
         self.seedbed(PASS, *hunt, "--store=s.sqlite")
         self.assertNotIn("cannot strike", self.log)

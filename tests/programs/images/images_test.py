@@ -502,7 +502,7 @@ class Compose(Case):
         self.write_engine("docker", "1")
         self.write("compose.yaml", """
             services: {app: {build: ., command: sleep 99}}
-            x-seedbed: {images: true, faults: {end_ms: 600, dose: []}}
+            x-seedbed: {images: true, faults: {end_ms: 600, dose: []}, expect: {gap: only_health}}
             """)
         self.seedbed(PASS, "hunt", "compose.yaml", "--seeds", "1..4", "--workers", "2")
         self.assertEqual((self.folder / "calls").read_text().count("docker build"), 1)

@@ -42,10 +42,10 @@ class Logs(Project):
         self.project(self.SERVICES, CALM, "never_logged: {pattern: '503', role: a}")
         self.run_project(PASS)
 
-    def test_a_line_that_was_cut_is_reported(self):
+    def test_a_long_line_is_searched_to_its_end(self):
         self.write("b.sh", f"echo {'x' * 2000} panic")
         self.project(self.SERVICES, CALM, "never_logged: panic")
-        self.assertIn("never_logged did not search the rest", self.run_project(PASS))
+        self.assertIn("xxx panic", self.run_project(FOUND))
 
     def test_a_bad_pattern_is_refused_with_its_line(self):
         for pattern, text in (("'a('", "'a(': missing )"), ("'a|'", "matches an empty text"),

@@ -67,9 +67,10 @@ class Settings(ComposeTest):
         self.write("kit.textproto", """
             protocol: "servers" role { name: "store" command: "sleep 100000" }
             options { kit { adapter: "true" } }""")
-        self.seedbed(PASS, "compare", "kit.textproto", "--seeds=1", "--sweep=workload.keys=1,2",
+        # This adapter exits at once, so each point that loads has a violation.
+        self.seedbed(FOUND, "compare", "kit.textproto", "--seeds=1", "--sweep=workload.keys=1,2",
                      "--set=options.kit.workload=set")
-        self.seedbed(PASS, "compare", "kit.textproto", "--seeds=1",
+        self.seedbed(FOUND, "compare", "kit.textproto", "--seeds=1",
                      "--sweep=options.kit.workload=set,queue")
 
 

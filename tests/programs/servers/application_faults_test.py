@@ -84,7 +84,7 @@ class Aim(Case):
               sturdy: {command: sleep 999}
             """, "fault: kill, role: sturdy, slots: 3")
         self.seedbed(PASS, "hunt", "compose.yaml", "--seeds", "12", "--workers", "1",
-                     "--twice", "0", "--store", "none")
+                     "--twice", "0", "--store", "none", "--set=expect.gap=only_health")
 
     def test_an_impossible_aim_is_refused_with_its_line(self):
         for dose, message in {

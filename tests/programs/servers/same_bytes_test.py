@@ -133,7 +133,8 @@ class Twice(Case):
         report = self.one_line(PASS, f"{RUN} --trace t --record r", shared)
         for text in (report, self.one_line(PASS, "replay t"), self.one_line(PASS, "replay r")):
             self.assertRegex(text, "the same events .* note other bytes were sent.* shared_path")
-        self.seedbed(PASS, "hunt s.textproto --seeds 1 --twice 1000 --store none", shared)
+        self.seedbed(PASS, "hunt s.textproto --seeds 1 --twice 1000 --store none", shared,
+                     "--set=expect.gap=only_health")
 
     def test_stderr_of_a_node_decides_only_under_the_supervisor(self):
         (self.folder / "node.py").write_text(PLAIN_NODE)

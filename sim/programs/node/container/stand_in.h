@@ -21,8 +21,8 @@ inline bool is_stand_in(const RolePlan& role) {
 // The inherited variables that the role's programs must not get, as changes that remove them.
 std::vector<std::string> variables_kept_from(const RolePlan& role);
 
-// Returns `failure` of the machine's program, as inconclusive if a missing module or a difference from its image may
-// explain it. `status` is that of wait(2), or 0.
+// Returns `failure` of the machine's program, as inconclusive if a missing module or a difference
+// from its image may explain it. `status` is that of wait(2), or 0.
 Breakdown blame_stand_in(const Machine& machine, Breakdown failure, int status);
 
 }  // namespace seedbed::programs

@@ -159,13 +159,15 @@ Scenario with_requests_of_tests(const Scenario& resolved, uint64_t seed) {
                    : "Their run without faults did not pass: " + result.reason));
   }
   std::vector<std::string> left_out;
-  if (!traffic.is_complete())
-    left_out.emplace_back("what the tests sent after 256 MiB of traffic is left out");
   files::reduce_recording(requests, "the tests", left_out);
 
   Scenario copy = deep_copy(resolved);
   Examples& examples = mutable_examples_of(copy);
   examples.clear_from_tests();
+  if (!traffic.is_complete()) {
+    *examples.add_unsent() =
+        files::unsent_request("the later tests", "a recording ends after 256 MiB of traffic");
+  }
   for (Request& request : requests) *examples.add_request() = std::move(request);
   for (std::string& sentence : left_out) examples.add_left_out(std::move(sentence));
   if (static_cast<size_t>(examples.request_size()) > files::kMaxRequests) {

@@ -36,8 +36,8 @@ std::string sign_of_change(SearchState& state, const Trial& trial) {
   }
   if (trial.tested(0).method() != "POST") return "is meant to change something";
   if (sent.outcome().answer().empty()) return "";
-  // Some frameworks answer each POST with 201. One that has asked a database, and has changed no row
-  // there, is a read all the same.
+  // Some frameworks answer each POST with 201. One that has asked a database, and has changed no
+  // row there, is a read all the same.
   const uint32_t status = sent.outcome().answer(0).status();
   const bool may_change_memory = std::ranges::none_of(sent.message(), &Message::is_to_database) &&
                                  std::ranges::count(kStatusesOfChange, status) > 0;

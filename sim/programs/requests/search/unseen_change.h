@@ -1,4 +1,4 @@
-// Tells a request that changes something, although no outcome shows it, from a POST that only reads.
+// Tells a request that changes something that no outcome shows from a POST that only reads.
 //
 //   sign_of_change(state, trial)   // "changes the file /data/cart.json of api"
 #pragma once
@@ -9,8 +9,8 @@
 
 namespace seedbed::examples {
 
-// Blocks. `trial` has one tested request, whose method is not safe. Returns a verb phrase about that
-// request, or an empty text if nothing says that it changes anything.
+// Blocks. `trial` has one tested request, whose method is not safe. Returns a verb phrase about
+// that request, or an empty text if nothing says that it changes anything.
 std::string sign_of_change(SearchState& state, const Trial& trial);
 
 }  // namespace seedbed::examples
