@@ -2,6 +2,7 @@
 #pragma once
 
 #include "sim/report/failure_story.h"
+#include "sim/report/text.h"
 
 namespace seedbed {
 

@@ -185,7 +185,8 @@ class Preparation:
                     changes.add(round(sum_of(before, reply) - sum_of(earlier, reply), UNIT_DIGITS))
         if len(changes) == 1:
             self._facts.change_in_trial = changes.pop()
-        self._facts.unit = float(declaration.one("unit") or 0) or unit_of(self._facts.change_in_trial)
+        declared_unit = float(declaration.one("unit") or 0)
+        self._facts.unit = declared_unit or unit_of(self._facts.change_in_trial)
         if declaration.read and declaration.one("next"):
             self._reach_second_page(declaration.read, values)
         request = declaration.read or declaration.read_item

@@ -116,7 +116,8 @@ class Exec(SeedbedTest):
     def test_a_suite_whose_later_step_fails_does_not_pass(self):
         require("node", "npm")
         self.write("a.test.js", 'require("node:test")("a", () => {});')
-        self.write("package.json", '{"scripts": {"test": "node --test a.test.js && node check.js"}}')
+        self.write("package.json",
+                   '{"scripts": {"test": "node --test a.test.js && node check.js"}}')
         self.write("check.js", "process.exit(1)")
         ended = self.start("exec --suite --seeds 1 -- npm test", code=INCONCLUSIVE)
         self.assertIn("failed in a step that follows the tests", ended.text)

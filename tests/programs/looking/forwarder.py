@@ -7,7 +7,8 @@ import threading
 
 STORE = "10.0.0.3"
 database = sqlite3.connect("/data/kv.db", check_same_thread=False, isolation_level=None)
-database.executescript("PRAGMA synchronous = EXTRA; CREATE TABLE IF NOT EXISTS kv (k PRIMARY KEY, v)")
+database.execute("PRAGMA synchronous = EXTRA")
+database.execute("CREATE TABLE IF NOT EXISTS kv (k PRIMARY KEY, v)")
 lock = threading.Lock()
 
 
