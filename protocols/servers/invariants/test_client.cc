@@ -9,13 +9,13 @@
 #include "protocols/servers/composer/words.h"
 #include "protocols/servers/servers.pb.h"
 #include "sim/check/payload.h"
-#include "sim/fault/fired_fault.h"
 #include "sim/os/supervisor/trace/tracee.h"
 #include "sim/programs/channels/late_looks.h"
 #include "sim/programs/channels/turns.h"
 #include "sim/programs/checks/checks.h"
 #include "sim/programs/checks/records_view.h"
 #include "sim/programs/node/final_turns.h"
+#include "sim/programs/node/fired_fault.h"
 #include "sim/programs/node/node_setup.h"
 #include "sim/programs/node/service.h"
 #include "sim/run/plan/phases.h"
@@ -96,7 +96,7 @@ class TestsCheck final : public programs::RecordsCheck {
   }
 
   void on_event(const TraceEvent& event) override {
-    fault_has_fired_ |= shows_fired_fault(event);
+    fault_has_fired_ |= programs::shows_fired_fault(event);
     if (event.kind == EventKind::kChoice && event.name == sites::kTurnEvent)
       is_in_final_turn_[event.node] = event.value == 1;
     if (event.kind == EventKind::kChoice && event.name == programs::kLookAgainEvent) {

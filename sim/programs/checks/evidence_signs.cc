@@ -5,8 +5,8 @@
 
 #include "sim/check/payload.h"
 #include "sim/core/result.h"
-#include "sim/fault/fired_fault.h"
 #include "sim/programs/checks/checks.h"
+#include "sim/programs/node/fired_fault.h"
 #include "sim/programs/plan/program_plan.h"
 #include "sim/programs/records/printed_text.h"
 #include "sim/programs/records/records.pb.h"

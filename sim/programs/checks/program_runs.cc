@@ -6,10 +6,10 @@
 #include <sstream>
 
 #include "sim/check/payload.h"
-#include "sim/fault/fired_fault.h"
 #include "sim/programs/checks/checks.h"
 #include "sim/programs/checks/records_view.h"
 #include "sim/programs/checks/refusals.h"
+#include "sim/programs/node/fired_fault.h"
 #include "sim/programs/records/crash_reports.h"
 #include "sim/programs/records/printed_text.h"
 #include "sim/run/roles/exec_names.h"

@@ -4,8 +4,8 @@
 
 #include "sim/check/payload.h"
 #include "sim/fault/catalogue.h"
-#include "sim/fault/fired_fault.h"
 #include "sim/programs/checks/checks.h"
+#include "sim/programs/node/fired_fault.h"
 #include "sim/run/roles/program_roles.h"
 #include "sim/world/connection.pb.h"
 

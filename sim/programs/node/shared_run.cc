@@ -7,10 +7,10 @@
 
 #include "sim/core/guard.h"
 #include "sim/fault/catalogue.h"
-#include "sim/fault/fired_fault.h"
 #include "sim/fault/program_faults.h"
 #include "sim/os/process/host/program_inputs.h"
 #include "sim/os/process/real_deadline.h"
+#include "sim/programs/node/fired_fault.h"
 #include "sim/programs/node/inspector.h"
 #include "sim/programs/node/status_writer.h"
 #include "sim/programs/node/supervision.h"

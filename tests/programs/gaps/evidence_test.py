@@ -167,11 +167,12 @@ class Logs(Evidence):
 class Exits(Evidence):
     def worker(self, text):
         self.write("worker.sh", text)
-        self.write("kv.sh", f"sleep 4; exec {SERVER}")
+        self.write("kv.sh", f"echo starting; sleep 4; exec {SERVER}")
         self.write("s.textproto", f"""
             protocol: "servers" {script("worker")} {script("kv")} faults {{ end_ms: 10000 }}
-            options {{ check_health: true service {{ role: "worker" restart: "always" }} }}
-            limits {{ settle_ms: 30000 settle_early: true }} expect {{ gap: "only_health" }}""")
+            options {{ check_health: true service {{ role: "worker" restart: "always" }}
+                      never_logged {{ pattern: "panic" }} }}
+            limits {{ settle_ms: 30000 settle_early: true }}""")
 
     def test_a_server_that_only_ever_fails_is_a_gap(self):
         for work in "sleep 3", "sleep 4.5; echo get >/dev/tcp/kv/7000":

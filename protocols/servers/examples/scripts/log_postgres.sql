@@ -31,4 +31,8 @@ BEGIN
                   CREATE TRIGGER seedbed_truncation BEFORE TRUNCATE ON %1$s
                   EXECUTE PROCEDURE seedbed.log_change(''%2$s'');
                   ALTER TABLE %1$s ENABLE ALWAYS TRIGGER seedbed_rows', name, key);
+  -- Otherwise each trial that lasts a minute would vacuum the table that has just been loaded.
+  IF (SELECT relkind FROM pg_class WHERE oid = name) = 'r' THEN
+    EXECUTE format('ALTER TABLE %s SET (autovacuum_enabled = false)', name);
+  END IF;
 END $$;

@@ -5,7 +5,7 @@
 
 #include "sim/core/event.h"
 
-namespace seedbed {
+namespace seedbed::programs {
 
 // True if `event` begins a fault, or is the loss of a message.
 inline bool shows_fired_fault(const TraceEvent& event) {
@@ -15,4 +15,4 @@ inline bool shows_fired_fault(const TraceEvent& event) {
   return reason == DropReason::kLoss || reason == DropReason::kCorrupt;
 }
 
-}  // namespace seedbed
+}  // namespace seedbed::programs
