@@ -78,7 +78,7 @@ class SuiteCase(Case):
 
 @full
 class Suites(SuiteCase):
-    """A script that lists and selects like GoogleTest needs no build."""
+    """A script that lists and selects like GoogleTest needs no build. It runs one test at once."""
 
     def runner(self, **tests):
         names = "".join(f"  {name}\\n" for name in tests)
@@ -86,7 +86,7 @@ class Suites(SuiteCase):
         self.write("runner", f"#!/bin/bash\ncase $1 in\n*list_tests) printf 'S.\\n{names}';;\n"
                              f"{cases}esac\n")
         (self.folder / "runner").chmod(0o755)
-        return ["--suite=gtest", "--", "./runner"]
+        return ["--suite=gtest", "--alone", "--", "./runner"]
 
     def test_failures_are_ranked_and_the_others_listed_apart(self):
         command = self.runner(
