@@ -90,7 +90,8 @@ class Hunts(Kiosk):
         self.assertFalse(result["examples"][0]["complete"])
 
     def test_a_pass_says_what_was_tried(self):
-        self.declare([*BOTH, "POST /absent", "GET https://elsewhere.example/"], FIXED="1")
+        self.declare([*BOTH, "POST /absent", "GET https://elsewhere.example/"],
+                     {"expect": {"gap": "never_ok:POST /absent"}}, FIXED="1")
         report = self.hunt_text(PASS)
         self.assertRegex(report, r"^PASS compose.yaml \d+ trials of 5 requests")
         for text in ("refused POST /absent", "elsewhere.example",

@@ -175,10 +175,14 @@ class Exits(Evidence):
             limits {{ settle_ms: 30000 settle_early: true }}""")
 
     def test_a_server_that_only_ever_fails_is_a_gap(self):
-        for work in "sleep 3", "sleep 4.5; echo get >/dev/tcp/kv/7000":
-            self.worker(f"{work}; echo no broker; exit 1")
-            self.assertRegex(self.only_gap("keeps_exiting", "worker"),
-                             r"\(\d exits\).* no health check.* status 1 after: no broker")
+        self.worker("sleep 3; echo no broker; exit 1")
+        self.assertRegex(self.only_gap("keeps_exiting", "worker"),
+                         r"\(\d exits\).* no health check.* status 1 after: no broker")
+
+    def test_one_that_fails_after_it_has_worked_is_a_finding(self):
+        self.worker("sleep 4.5; echo get >/dev/tcp/kv/7000; exit 1")
+        (failure,) = self.hunt(FOUND, "s", seeds=1)["failures"]
+        self.assertRegex(failure["message"], "worker.* exited with status 1")
 
     def test_a_periodic_job_and_a_server_that_waits_by_exiting_are_sound(self):
         for text in "sleep 3", "sleep 1; echo get >/dev/tcp/kv/7000 || exit 1; sleep 999":
