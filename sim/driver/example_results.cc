@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <map>
 #include <set>
 #include <string>
 #include <tuple>
@@ -86,17 +87,19 @@ void count_check_of_trials(const std::string& name, Verdict verdict, uint64_t tr
 }
 
 void count_checks_of_search(const explore::ExampleSearch& search, CheckCounts& counts) {
-  uint64_t overlaps = search.overlaps();
-  uint64_t cuts = search.cuts();
+  std::map<std::string, uint64_t> passes{{"Overlap", search.overlaps()},
+                                         {"CutShort", search.cuts()}};
+  if (search.repetitions() > 0) passes["Once"] = search.repetitions();
+  if (search.replica_trials() > 0) passes["Replicas"] = search.replica_trials();
   for (const explore::ExampleFinding& found : search.finding()) {
     const explore::Report& report = found.report();
-    if (report.check() == "Overlap" && overlaps > 0) --overlaps;
-    if (report.check() == "CutShort" && cuts > 0) --cuts;
+    if (const auto own = passes.find(report.check()); own != passes.end() && own->second > 0)
+      --own->second;
     if (report.verdict() < kVerdicts)
       count_check_of_trials(report.check(), static_cast<Verdict>(report.verdict()), 1, counts);
   }
-  count_check_of_trials("Overlap", Verdict::kPass, overlaps, counts);
-  count_check_of_trials("CutShort", Verdict::kPass, cuts, counts);
+  for (const auto& [check, trials] : passes)
+    count_check_of_trials(check, Verdict::kPass, trials, counts);
 }
 
 void count_trials_as_runs(explore::ExampleSearch& search, ScenarioTotals& totals,

@@ -139,12 +139,22 @@ class ExampleClient final : public Process {
 
     env_.sleep(trial().delay_ms() * 1ms);
     if (trial().skipped_ids() > 0) databases_->skip_ids(trial().skipped_ids());
+    if (trial().way() == Trial::OTHER_REPLICA) fill_caches_of_replica();
     traffic_.begin_test(trial(), env_);
     send_tested_requests();
     traffic_.await_silence();
-    traffic_.end_test();
+    traffic_.end_requests();
     env_.sleep(trial().wait_ms() * 1ms);
+    traffic_.end_test();
+    if (trial().way() == Trial::RESTART_AFTER_WORK) restart_roles();
     look_at_outcome(rows, accepted);
+  }
+
+  void fill_caches_of_replica() {
+    replica_of_reads_ = static_cast<int>(trial().point());
+    for (const Request& read : trial().read()) {
+      if (examples::has_safe_method(read)) send_and_capture(read);
+    }
   }
 
   void send_tested_requests() {
@@ -156,6 +166,7 @@ class ExampleClient final : public Process {
       finish_tested(begin_tested(i));
       traffic_.await_silence();
     }
+    if (way == Trial::TWICE) finish_tested(begin_tested(0));
     if (way == Trial::RESTART_AFTER) restart_roles();
   }
 
@@ -196,6 +207,7 @@ class ExampleClient final : public Process {
     const NodeId server = server_of(trial().tested(0), 0);
     if (trial().way() == Trial::KILL_IN_STALL && has_struck()) {
       tell_step(env_, fmt::format("A is cut here: {} is killed", role_name(server)));
+      result().set_cut_role(role_name(server));
       kill(server, trial().repeats() ? AfterFailure::kRestarts : AfterFailure::kStaysDown);
     }
     Reply reply = finish_tested(first);
@@ -301,6 +313,11 @@ class ExampleClient final : public Process {
     describe_trial();
     examples::Look look;
     *look.mutable_outcome() = outcome;
+    if (examples::is_cut_of_work(trial())) {
+      look.set_cut_role(traffic_.cut_role());
+      look.set_fate_of_work(
+          examples::fate_of_work(trial().work(), trial().point(), traffic_.exchanges()));
+    }
     env_.probe(look);
   }
 
@@ -314,6 +331,8 @@ class ExampleClient final : public Process {
                                    std::ranges::count(examples_.outside_role(), message.peer()) >
                                        0);
     }
+    *result().mutable_exchange() = traffic_.exchanges();
+    if (!traffic_.cut_role().empty()) result().set_cut_role(traffic_.cut_role());
     result().set_has_struck(has_struck());
     result().set_lacks_rows(!databases_->is_complete());
     for (const auto& [node, state] : machine_.shared().nodes) {
@@ -342,7 +361,7 @@ class ExampleClient final : public Process {
   }
 
   Reply send_alone(const Request& request) {
-    const NodeId server = server_of(request, 0);
+    const NodeId server = server_of(request, replica_of_reads_);
     for (const NodeTime end = env_.now() + kTimeToListen;; env_.sleep(kPauseUntilListening)) {
       traffic_.begin_request(0, server);
       const RequestSender::Result result =
@@ -385,6 +404,7 @@ class ExampleClient final : public Process {
   std::shared_ptr<programs::ThreadHold> thread_hold_;
   std::optional<RequestSender> sender_;
   examples::VariableValues variables_;
+  int replica_of_reads_ = 0;
   bool has_been_refused_ = false;  // for all of kTimeToListen, so that later requests need not wait
 };
 

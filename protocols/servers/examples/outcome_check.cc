@@ -65,7 +65,7 @@ class OutcomeCheck final : public Checker {
         .diagnosis = {.role = trial.tested(0).role(), .site = examples::subject_of(trial)}};
     for (const examples::Difference& one : mismatch->differences)
       contrast.topics.push_back(one.subject.substr(one.subject.rfind('.') + 1));
-    violate(event, message_about(trial, *mismatch), std::move(steps_), std::move(contrast));
+    violate(event, message_about(trial, *look, *mismatch), std::move(steps_), std::move(contrast));
   }
 
  private:
@@ -88,6 +88,11 @@ std::vector<CheckSpec> checks_of_examples() {
                             "requests that overlap end as they would one after another"),
           check_of_outcomes(examples::kCutShortCheck,
                             "a request that is cut short leaves all of its effect, or none"),
+          check_of_outcomes(examples::kOnceCheck,
+                            "a request that promises one effect has no second when it is repeated"),
+          check_of_outcomes(
+              examples::kReplicasCheck,
+              "several replicas do what one would, and in the end answer the reads alike"),
           {"Requests", "an example request succeeds", Evidence::kClients,
            [](const Setup& setup) -> std::unique_ptr<Checker> {
              const bool is_wanted =

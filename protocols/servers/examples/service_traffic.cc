@@ -21,6 +21,7 @@ constexpr Duration kMaxWaitForSilence = 1s;
 // A request may need the background work that it has caused, as in a call through a queue.
 constexpr Duration kMaxDelayOfPush = 200ms;
 constexpr Duration kTimeToDie = 50ms;
+constexpr int kMaxExchanges = 20'000;
 constexpr size_t kMaxOutsideStreamBytes = size_t{16} << 20;
 
 // Without the name of its decoder.
@@ -111,7 +112,7 @@ ServiceTraffic::Fate ServiceTraffic::admit_message(Link& link, uint64_t connecti
     link.open->text = text;  // the last segment of a message says most
     return Fate::kSent;
   }
-  link.open = {request, text};
+  link.open = {request, text, scheduler_.now()};
   if (!request) return Fate::kSent;
   link.last_request = request;
   requests_[*request].waits.push_back(connection);
@@ -128,14 +129,22 @@ ServiceTraffic::Fate ServiceTraffic::admit_reply(Env& sender, Link& link, uint64
                        link.last_message < requests_.begin()->second.begin;
   if (is_push) pushes_.emplace_back(connection, false);
   const Fate usual = is_push ? hold({connection, false}, kMaxDelayOfPush) : Fate::kSent;
-  if (!link.open) return usual;
+  // The segments of one reply leave together.
+  const bool is_new = std::exchange(link.last_reply, scheduler_.now()) < scheduler_.now();
+  if (!link.open) {
+    const bool is_due = is_new && note_exchange(sender, link, {.begin = scheduler_.now()}, text);
+    return is_due ? strike(link, {connection, false}) : usual;
+  }
   const OpenMessage message = *std::exchange(link.open, std::nullopt);
   if (message.request && requests_.contains(*message.request))
     std::erase(requests_[*message.request].waits, connection);
   const std::optional<uint64_t> executions = link.conversation.executions();
   const bool has_only_prepared =
       executions && std::exchange(link.answered_executions, *executions) == *executions;
-  if (!trial_ || has_only_prepared) return usual;
+  if (has_only_prepared) return usual;
+  if (!message.request && note_exchange(sender, link, message, text))
+    return strike(link, {connection, false});
+  if (!trial_ || !has_tested_requests_ || (!message.request && follows_work_)) return usual;
   // While neither of two requests is held, nothing tells their messages apart.
   const bool is_ambiguous = trial_->way() == Trial::AT_ONCE && requests_.size() > 1;
   const std::string cause = !message.request ? role_name(link.opener)
@@ -145,12 +154,47 @@ ServiceTraffic::Fate ServiceTraffic::admit_reply(Env& sender, Link& link, uint64
     tell_step(sender, fmt::format("{}: {}  => {}", cause, message.text, text));
   if (message.request == 0 && is_first_request_ && !has_struck_) {
     messages_.push_back({link.acceptor, message.text});
-    if (messages_.size() == trial_->point() && !examples::has_stall(*trial_) &&
-        (trial_->way() == Trial::HOLD || examples::is_cut(*trial_)))
+    if (messages_.size() == trial_->point() &&
+        (trial_->way() == Trial::HOLD || trial_->way() == Trial::DISCONNECT ||
+         trial_->way() == Trial::KILL))
       return strike(link, {connection, false});
   }
   if (!message.request || trial_->slow_reply_ms() == 0) return usual;
   return hold({connection, false}, trial_->slow_reply_ms() * 1ms);
+}
+
+// Returns true if the trial is to cut this exchange.
+bool ServiceTraffic::note_exchange(Env& sender, const Link& link, const OpenMessage& message,
+                                   const std::string& reply) {
+  const auto last = last_exchange_.try_emplace(link.opener, scheduler_.now()).first;
+  const Time previous = std::exchange(last->second, scheduler_.now());
+  if (!trial_ || exchanges_.size() == kMaxExchanges) return false;
+  examples::Exchange exchange;
+  exchange.set_role(role_name(link.opener));
+  exchange.set_peer(role_name(link.acceptor));
+  exchange.set_node(static_cast<uint32_t>(link.opener));
+  exchange.set_message(message.text);
+  exchange.set_reply(reply);
+  exchange.set_pause_ms(message.begin > previous ? (message.begin - previous) / 1ms : 0);
+  exchange.set_has_waited(message.begin < begin_of_test_);
+  // What the nodes of one service or of a database say to each other is their own business.
+  const auto& databases = setup_.options_as<wire::Options>().examples().database();
+  if (exchange.role() == exchange.peer() ||
+      std::ranges::count(databases, exchange.role(), &examples::Database::role) > 0 ||
+      !work_filter_.takes(exchange))
+    return false;
+  const bool is_due =
+      examples::is_cut_of_work(*trial_) && std::cmp_equal(exchanges_.size() + 1, trial_->point());
+  const bool looks_idle = exchange.is_routine() || examples::is_idle(exchange, unreported_);
+  const bool ends_work = exchange.is_routine() && scheduler_.now() < previous + kSilence;
+  if (follows_work_ && (is_due || ends_work || !looks_idle)) {
+    tell_step(sender,
+              message.text.empty()
+                  ? fmt::format("{} gets from {}: {}", exchange.role(), exchange.peer(), reply)
+                  : fmt::format("{}: {}  => {}", exchange.role(), message.text, reply));
+  }
+  *exchanges_.Add() = std::move(exchange);
+  return is_due;
 }
 
 ServiceTraffic::Fate ServiceTraffic::strike(Link& link, Direction direction) {
@@ -165,13 +209,16 @@ ServiceTraffic::Fate ServiceTraffic::strike(Link& link, Direction direction) {
   }
   using enum programs::SharedRun::AfterFailure;
   run_.after_failure = trial_->repeats() ? kRestarts : kStaysDown;
-  if (trial_->way() == Trial::DISCONNECT) {
-    tell_step(*client_, "A is cut here: the connection breaks, and that reply is lost");
+  cut_role_ = role_name(link.opener);
+  const char* const victim = examples::is_cut_of_work(*trial_) ? "The work" : "A";
+  if (!examples::is_kill(*trial_)) {
+    tell_step(*client_,
+              fmt::format("{} is cut here: the connection breaks, and that reply is lost", victim));
     link.is_broken = true;
     return Fate::kDropped;
   }
-  tell_step(*client_, fmt::format("A is cut here: {} is killed before it gets that reply",
-                                  role_name(link.opener)));
+  tell_step(*client_, fmt::format("{} is cut here: {} is killed before it gets that reply", victim,
+                                  cut_role_));
   run_.nodes[link.opener].kill_server();
   return hold(direction, kTimeToDie);
 }
@@ -214,7 +261,12 @@ void ServiceTraffic::begin_test(const Trial& trial, Env& client) {
   trial_->set_hold_ms(trial.hold_ms());
   trial_->set_repeats(trial.repeats());
   trial_->set_slow_reply_ms(trial.slow_reply_ms());
-  is_first_request_ = true;
+  follows_work_ =
+      !trial.idle().empty() || !trial.unreported().empty() || examples::is_cut_of_work(trial);
+  work_filter_ = examples::WorkFilter({trial.idle().begin(), trial.idle().end()});
+  unreported_ = {trial.unreported().begin(), trial.unreported().end()};
+  begin_of_test_ = scheduler_.now();
+  has_tested_requests_ = is_first_request_ = true;
 }
 
 void ServiceTraffic::await_silence() {

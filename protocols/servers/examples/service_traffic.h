@@ -4,7 +4,8 @@
 // A message is what the opener of a connection sends until the other side answers. The points of a
 // request are the replies to its messages, numbered from 1. Those that only log in to a database,
 // or prepare a statement, are left out. Holding a reply lets other requests still use that
-// connection, as they do if a client of Redis has only one.
+// connection, as they do if a client of Redis has only one. The exchanges that no request waits for
+// are background work, and have numbers of their own (sim/programs/requests/background.h).
 #pragma once
 
 #include <cstdint>
@@ -17,6 +18,7 @@
 #include "sim/programs/network/segment_gate.h"
 #include "sim/programs/network/traffic/conversation.h"
 #include "sim/programs/node/shared_run.h"
+#include "sim/programs/requests/background.h"
 #include "sim/programs/requests/trial_result.pb.h"
 
 namespace seedbed::servers {
@@ -43,13 +45,18 @@ class ServiceTraffic final : public programs::SegmentGate {
   void end_request(uint32_t request);
   // From now on, messages are reported as probes, and the next request meets what `trial` plans.
   void begin_test(const examples::Trial& trial, Env& client);
-  void end_test() { trial_.reset(); }
+  void end_requests() { has_tested_requests_ = false; }
+  void end_test() { trial_.reset(); }  // after the wait for background work
 
   // Blocks until the services have been silent for a moment, or for a second if they never are.
   void await_silence();
   bool has_struck() const { return has_struck_; }
   // Those of the first request since begin_test().
   const std::vector<SeenMessage>& messages() const { return messages_; }
+  // Those since begin_test() that the trial does not know as idle.
+  const examples::Exchanges& exchanges() const { return exchanges_; }
+  // The service that has been cut off or killed. Empty if there is none.
+  const std::string& cut_role() const { return cut_role_; }
   // What the stand-ins have accepted since the run began.
   std::vector<examples::Record> accepted_outside() const;
 
@@ -57,6 +64,7 @@ class ServiceTraffic final : public programs::SegmentGate {
   struct OpenMessage {
     std::optional<uint32_t> request;  // none: background work
     std::string text;
+    Time begin{};
   };
   struct Link {
     programs::traffic::Conversation conversation;
@@ -68,6 +76,7 @@ class ServiceTraffic final : public programs::SegmentGate {
     std::optional<OpenMessage> open = {};
     std::optional<uint32_t> last_request = {};
     Time last_message{};
+    Time last_reply{};
     uint64_t answered_executions = 0;  // see Decoder::executions()
     bool is_broken = false;
   };
@@ -83,6 +92,8 @@ class ServiceTraffic final : public programs::SegmentGate {
   std::optional<uint32_t> cause_of_message(const Link& link) const;
   Fate admit_message(Link& link, uint64_t connection, const std::string& text);
   Fate admit_reply(Env& sender, Link& link, uint64_t connection, const std::string& text);
+  bool note_exchange(Env& sender, const Link& link, const OpenMessage& message,
+                     const std::string& reply);
   Fate strike(Link& link, Direction direction);
   Fate hold(Direction direction, Duration length);
   void release_pushes();
@@ -101,9 +112,17 @@ class ServiceTraffic final : public programs::SegmentGate {
 
   std::optional<examples::Trial> trial_;  // without its requests
   Env* client_ = nullptr;
+  Time begin_of_test_{};
+  bool has_tested_requests_ = false;
   bool is_first_request_ = false;
   bool has_struck_ = false;
+  std::string cut_role_;
   std::vector<SeenMessage> messages_;
+  bool follows_work_ = false;  // the trial knows what is idle, so its report can have the rest
+  examples::WorkFilter work_filter_;
+  examples::IdleKeys unreported_;
+  examples::Exchanges exchanges_;
+  std::map<NodeId, Time> last_exchange_;  // of each sender
 };
 
 }  // namespace seedbed::servers

@@ -31,6 +31,14 @@ void copy_summary(const WatchedSearch& watched, explore::ExampleSearch& search) 
   search.set_overlaps(summary.overlaps());
   search.set_cut_requests(summary.cut_requests());
   search.set_cuts(summary.cuts());
+  search.set_repetitions(summary.repetitions());
+  search.set_replica_trials(summary.replica_trials());
+  *search.mutable_counts_twice() = summary.counts_twice();
+  for (const examples::ServiceCuts& service : summary.service()) {
+    explore::ExampleService& copy = *search.add_service();
+    copy.set_role(service.role());
+    copy.set_cuts(service.cuts());
+  }
   search.set_trials(summary.trials());
   search.set_is_complete(summary.is_complete());
   *search.mutable_never_succeeded() = summary.never_succeeded();

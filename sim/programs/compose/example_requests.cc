@@ -60,7 +60,9 @@ std::optional<Tree> example_fields(const Tree& extension,
                                    const std::vector<std::string>& outside_roles) {
   const Tree* const requests = extension.find("requests");
   if (requests == nullptr) {
-    if (const Tree* accept = extension.find("accept")) accept->refuse("it needs `requests`");
+    for (const char* const key : {"accept", "once"}) {
+      if (const Tree* const patterns = extension.find(key)) patterns->refuse("it needs `requests`");
+    }
     return std::nullopt;
   }
   Tree fields(Tree::Kind::kMapping, requests->place);
@@ -80,6 +82,7 @@ std::optional<Tree> example_fields(const Tree& extension,
   for (const Tree* const accept : {&extension["accept"], &keys["accept"]}) {
     for (const Tree& pattern : accept->as_list()) fields.entry("accept").append(pattern);
   }
+  for (const Tree& pattern : extension["once"].as_list()) fields.entry("once").append(pattern);
   for (const char* const key : {"wait_ms", "max_repeats"}) {
     if (!keys[key].is_null()) fields.set(key, keys[key]);
   }

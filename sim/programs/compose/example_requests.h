@@ -1,4 +1,5 @@
-// The keys `requests` and `accept` of x-seedbed, and the ports by which requests find a service.
+// The keys `requests`, `accept` and `once` of x-seedbed, and the ports by which requests find a
+// service.
 // See docs/reference/request_files.md.
 #pragma once
 

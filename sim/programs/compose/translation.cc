@@ -145,7 +145,7 @@ Tree own_fields(const Tree& extension, const std::vector<Service>& services) {
     } else if (entry.key == "protocol" || entry.key == "component" || entry.key == "directory") {
       entry.refuse("the Compose file decides this field");
     } else if (entry.key != "images" && entry.key != "secrets" && entry.key != "hosts" &&
-               entry.key != "requests" && entry.key != "accept") {
+               entry.key != "requests" && entry.key != "accept" && entry.key != "once") {
       part.set(entry.key, entry);
     }
     merge(fields, std::move(part));

@@ -75,6 +75,7 @@ class RecordBalance {
     std::vector<Difference> all;
     for (const auto& [key, counts] : counts_) {
       for (Difference& one : differences_of(key.first, key.second, counts)) {
+        one.is_further = one.kind == Difference::Kind::kFurther;
         if (key.first == Record::REPLY) one.kind = Difference::Kind::kInReply;
         one.is_in_rows = key.first == Record::ROW;
         all.push_back(std::move(one));
@@ -133,6 +134,10 @@ class RecordBalance {
     if (right.empty() && wrong.front().second != "null") {
       return {Difference::Kind::kValue, subject, label,
               fmt::format("{} also has {}", subject, fields_in_words(wrong))};
+    }
+    if (wrong.empty() && right.front().second != "null") {
+      return {Difference::Kind::kValue, subject, label,
+              fmt::format("{} lacks {}", subject, fields_in_words(right))};
     }
     const std::string instead = is_one_value    ? fields_in_words(right).substr(name.size() + 3)
                                 : right.empty() ? "a value"
@@ -195,15 +200,27 @@ class OutcomeComparison {
     }
     std::vector<Difference> all = state.differences();
     std::erase_if(all, [&](const Difference& one) { return is_cold_cache(one, allowed); });
+    if (is_cut_of_work(trial_)) excuse_repeated_work(all);
+    // A repetition may be refused, and the effect alone is promised.
+    const bool compares_replies = !is_cut(trial_) && trial_.way() != Trial::TWICE;
     for (const Answer& answer : seen_.answer()) {
       const Answer* const due = answer_to(answer.request(), allowed);
-      if (due != nullptr && !is_cut(trial_)) compare(answer, *due, all);
+      if (due != nullptr && compares_replies) compare(answer, *due, all);
     }
     std::ranges::stable_sort(all, {}, &Difference::kind);
     return all;
   }
 
  private:
+  // A user can accept that work is done again, and still learn when it is lost.
+  void excuse_repeated_work(std::vector<Difference>& all) const {
+    for (Difference& one : all) {
+      if (one.is_further) one.label = "again: " + one.subject;
+    }
+    std::erase_if(all,
+                  [&](const Difference& one) { return one.is_further && masks_.hides(one.label); });
+  }
+
   // A cache may lack a document at any time. A key counts as a cache if the requests have also
   // changed the rows of another database. Later reads show whether it is more than that.
   bool is_cold_cache(const Difference& difference, const Outcome& allowed) const {

@@ -23,6 +23,7 @@ struct Difference {
   std::string label;  // a pattern of Examples::accept that excuses it
   std::string seen;   // "db.products has stock = -1 instead of 0"
   bool is_in_rows = false;
+  bool is_further = false;  // a record too many, also in a reply
 };
 
 // True if no reply, no read and no request at a stand-in shows one of them.
@@ -37,10 +38,14 @@ struct Mismatch {
 std::optional<Mismatch> mismatch_of(const Trial& trial, const Outcome& seen, const Masks& masks);
 
 inline bool is_kill(const Trial& trial) {
-  return trial.way() == Trial::KILL || trial.way() == Trial::KILL_IN_STALL;
+  return trial.way() == Trial::KILL || trial.way() == Trial::KILL_IN_STALL ||
+         trial.way() == Trial::KILL_WORK;
+}
+inline bool is_cut_of_work(const Trial& trial) {
+  return trial.way() == Trial::DISCONNECT_WORK || trial.way() == Trial::KILL_WORK;
 }
 inline bool is_cut(const Trial& trial) {
-  return is_kill(trial) || trial.way() == Trial::DISCONNECT;
+  return is_kill(trial) || is_cut_of_work(trial) || trial.way() == Trial::DISCONNECT;
 }
 inline bool has_stall(const Trial& trial) {
   return trial.way() == Trial::STALL || trial.way() == Trial::KILL_IN_STALL;

@@ -62,9 +62,7 @@ struct JsonRecords {
 };
 
 std::string key_of_repetitions(const Request& request) {
-  for (const Header& header : request.header()) {
-    if (ascii_lower(header.name()).find("idempoten") != std::string::npos) return header.value();
-  }
+  if (std::string key = idempotency_key_of(request); !key.empty()) return key;
   return has_idempotent_method(request) ? request.target() + ' ' + request.body() : "";
 }
 
@@ -88,6 +86,13 @@ Record record_of_request(const std::string& role, const Request& request) {
 }
 
 }  // namespace
+
+std::string idempotency_key_of(const Request& request) {
+  for (const Header& header : request.header()) {
+    if (ascii_lower(header.name()).find("idempoten") != std::string::npos) return header.value();
+  }
+  return "";
+}
 
 bool is_page(const Reply& reply) { return without_blanks(reply.body()).starts_with('<'); }
 

@@ -9,6 +9,9 @@
 
 namespace seedbed::examples {
 
+// The value of a header such as Idempotency-Key. Empty if there is none.
+std::string idempotency_key_of(const Request& request);
+
 // True for HTML and XML.
 bool is_page(const Reply& reply);
 

@@ -45,6 +45,21 @@ std::vector<Difference> told_differences(const Mismatch& mismatch) {
   return told;
 }
 
+std::string event_in_words(const Trial& trial, const Look& look) {
+  const char* const cause = is_kill(trial) ? "a kill" : "a lost connection";
+  if (is_cut_of_work(trial)) {
+    const auto& answers = look.outcome().answer();
+    return fmt::format("got {}, and {} cut short the work of {}",
+                       status_in_words(answers.empty() ? 0 : answers.rbegin()->status()), cause,
+                       look.cut_role());
+  }
+  if (is_cut(trial)) return fmt::format("was cut short by {}", cause);
+  if (trial.way() == Trial::TWICE) return "was sent twice";
+  if (trial.way() == Trial::OTHER_REPLICA) return "went to one replica, and the reads to another";
+  if (trial.way() == Trial::SCALED) return "was worked on by several replicas instead of one";
+  return trial.tested_size() == 1 ? "was overtaken by background work" : "overlapped";
+}
+
 }  // namespace
 
 std::string subject_of(const Trial& trial) {
@@ -53,15 +68,12 @@ std::string subject_of(const Trial& trial) {
   return first == second ? "two requests " + first : first + " and " + second;
 }
 
-std::string message_about(const Trial& trial, const Mismatch& mismatch) {
+std::string message_about(const Trial& trial, const Look& look, const Mismatch& mismatch) {
   std::vector<std::string> seen;
   for (const Difference& one : told_differences(mismatch)) seen.push_back(one.seen);
-  const char* const event = is_kill(trial) ? "was cut short by a kill"
-                            : trial.way() == Trial::DISCONNECT
-                                ? "was cut short by a lost connection"
-                            : trial.tested_size() == 1 ? "was overtaken by background work"
-                                                       : "overlapped";
-  return fmt::format("after {} {}, {}", subject_of(trial), event, join_with(seen, ", and "));
+  if (!look.fate_of_work().empty()) seen.front().insert(0, look.fate_of_work() + ": ");
+  return fmt::format("after {} {}, {}", subject_of(trial), event_in_words(trial, look),
+                     join_with(seen, ", and "));
 }
 
 std::string due_in_words(const Mismatch& mismatch) {

@@ -10,9 +10,13 @@ namespace seedbed::examples {
 
 inline constexpr const char* kOverlapCheck = "Overlap";
 inline constexpr const char* kCutShortCheck = "CutShort";
+inline constexpr const char* kOnceCheck = "Once";
+inline constexpr const char* kReplicasCheck = "Replicas";
 
 // The name of the check that judges the trial.
 inline std::string check_of(const Trial& trial) {
+  if (trial.way() == Trial::TWICE) return kOnceCheck;
+  if (trial.way() == Trial::OTHER_REPLICA || trial.way() == Trial::SCALED) return kReplicasCheck;
   return is_cut(trial) ? kCutShortCheck : kOverlapCheck;
 }
 // "POST /orders twice", "PATCH /notes/{note} and DELETE /notes/{note}". It is the same for all
@@ -25,7 +29,7 @@ inline std::string label_of(const Trial& trial) {
 }
 
 // What was seen, and what was due.
-std::string message_about(const Trial& trial, const Mismatch& mismatch);
+std::string message_about(const Trial& trial, const Look& look, const Mismatch& mismatch);
 std::string due_in_words(const Mismatch& mismatch);
 std::vector<std::string> patterns_that_accept(const Trial& trial, const Mismatch& mismatch);
 

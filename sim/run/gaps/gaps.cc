@@ -28,8 +28,8 @@ constexpr auto kGapKindNames =
                                      "unnoticed_outage", "no_trial",       "unnoticed_effect",
                                      "unrepeated_trial", "unsent_request", "unread_rows",
                                      "long_reply",       "unjudged_trial", "unfinished_search",
-                                     "verdict",          "probe",          "silent_fault",
-                                     "drawn_fault",      "not_run"});
+                                     "uncut_service",    "verdict",        "probe",
+                                     "silent_fault",     "drawn_fault",    "not_run"});
 static_assert(kGapKindNames.size() == static_cast<size_t>(GapKind::kNotRun) + 1);
 
 // "never_ok:write" has the kind never_ok and the subject write.

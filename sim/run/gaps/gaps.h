@@ -52,6 +52,7 @@ enum class Gap::Kind : uint8_t {
   kLongReply,         // only the beginning of the reply to the read `subject` was compared
   kUnjudgedTrial,     // a trial of the requests `subject` came to no verdict
   kUnfinishedSearch,  // the time ran out before all requests were tried
+  kUncutService,      // the role `subject` works for a request, and no trial could cut that work
   // Only a hunt shows these:
   kVerdict,      // no run ended with the verdict `subject`, or with any
   kProbe,        // no run reached the probe or goal `subject`

@@ -37,7 +37,7 @@ class Theatre(Search):
                 "store": {"x-seedbed": {"command": f"{PYTHON} theatre.py store"}, "expose": [7000]},
                 "web": {"x-seedbed": {"command": f"{PYTHON} theatre.py"}, "ports": ["8000:8000"],
                         "environment": {"BUG": bug}, "depends_on": ["store"]}},
-            "x-seedbed": {"requests": "visit.sh",
+            "x-seedbed": {"requests": "visit.sh", "expect": {"gap": "unnoticed_effect:POST /users"},
                           "hosts": {"pay.example": {"replies": {"POST /charges": "{}"}}}} | more}))
 
     def test_times_and_random_values_are_masked(self):
@@ -100,12 +100,13 @@ class Shop(Search):
         self.assertIn("stays fixed", self.seedbed(PASS, "regress"))
         self.hunt(PASS)
 
-    def test_all_six_bugs_are_found_and_nothing_else(self):
+    def test_all_seven_bugs_are_found_and_nothing_else(self):
         findings = self.findings()
         for finding, wrong in zip(findings, [
                 "db.products has stock = -1", "db.orders has rebate = 10", "db.tickets has",
                 "/hooks/checked overlapped, db.accounts has credits = 10",
-                "/hooks/marked was cut short", "db.jobs has done = false"], strict=True):
+                "/hooks/marked was cut short", "overtaken by background work, db.jobs has done",
+                "worker never sent db `UPDATE jobs"], strict=True):
             self.assertIn(wrong, finding)
 
     def test_all_features_pass_when_they_are_fixed(self):

@@ -46,6 +46,11 @@ class ExampleSummary {
     add_each("refused", search_.never_succeeded());
     add_each("left out", search_.left_out());
     if (detail_ == ExampleDetail::kBrief) return add_each("unconfirmed", search_.unrepeated());
+    add_services();
+    add_repetitions();
+    if (search_.replica_trials() > 0)
+      page_.item("replicas", "compared with a single replica in " +
+                                 count_text(search_.replica_trials(), "trial"));
     add_control();
     add_list("accepted", search_.accepted());
     add_each("notes", search_.note());
@@ -74,6 +79,23 @@ class ExampleSummary {
     }
     if (!shows_all)
       page_.item("", fmt::format("and {} more, which --details lists", sentences.size() - limit));
+  }
+
+  void add_services() {
+    std::vector<std::string> services;
+    for (const explore::ExampleService& service : search_.service())
+      services.push_back(fmt::format("{} ({})", service.role(), service.cuts()));
+    if (!services.empty()) page_.item("cuts", plain(join_with(services, ", ")));
+  }
+
+  void add_repetitions() {
+    std::vector<std::string> parts;
+    if (search_.repetitions() > 0)
+      parts.push_back(count_text(search_.repetitions(), "request") +
+                      " with the promise of one effect");
+    if (!search_.counts_twice().empty())
+      parts.push_back("a repetition has a further effect in " + listed(search_.counts_twice()));
+    if (!parts.empty()) page_.item("repeated", join_with(parts, "; "));
   }
 
   // A control that has noticed nothing is a gap, and is reported as one.
@@ -152,6 +174,9 @@ void add_example_summaries(Page& page, const Hunt& hunt, ExampleDetail detail) {
 Json examples_json(const Hunt& hunt) {
   Json searches = Json::array();
   for (const auto& [scenario, search] : hunt.searches) {
+    Json services = Json::array();
+    for (const explore::ExampleService& service : search.service())
+      services.push_back({{"role", service.role()}, {"cuts", service.cuts()}});
     searches.push_back({{"scenario", hunt.selections[scenario].scenario.name},
                         {"seed", search.seed()},
                         {"requests", search.requests()},
@@ -161,6 +186,10 @@ Json examples_json(const Hunt& hunt) {
                         {"overlaps", search.overlaps()},
                         {"cut_requests", search.cut_requests()},
                         {"cuts", search.cuts()},
+                        {"services", services},
+                        {"repetitions", search.repetitions()},
+                        {"replica_trials", search.replica_trials()},
+                        {"counts_twice", sentences_in(search.counts_twice())},
                         {"findings", search.finding_size()},
                         {"complete", search.is_complete()},
                         {"not_tried", untried_examples(search)},

@@ -20,6 +20,10 @@ constexpr uint32_t kExtraHoldMs = 100;
 constexpr uint32_t kShortDelayMs = 1'357;
 constexpr uint32_t kLongDelayMs = 63'579;
 constexpr uint32_t kTimeForRepairMs = 610'000;
+// Most polls come at least twice in this time, which shows what varies in them.
+constexpr uint32_t kIdleTimeMs = 15'000;
+// A service that was killed starts again within a second, and may begin with a pause.
+constexpr uint32_t kTimeToResumeMs = 3'000;
 constexpr uint32_t kSkippedIds = 137;
 constexpr uint32_t kSlowReplyMs = 7;
 constexpr size_t kMaxWholeRequests = 3;
@@ -93,21 +97,71 @@ void Experiment::vary(const Order& order) {
   if (!learn_from(other, Start::kOtherSeed)) learn_from(serial_trial(order), Start::kOtherSeed);
 }
 
-bool Experiment::overlap() {
+Experiment::Order Experiment::all_in_order() const {
   Order all(static_cast<size_t>(base_.tested_size()));
   std::iota(all.begin(), all.end(), 0);
+  return all;
+}
+
+// It costs no trial if the services are silent outside of requests.
+const Exchanges& Experiment::idle_exchanges(uint32_t wait_ms) {
+  Trial idle = serial_trial({});
+  idle.clear_read();
+  idle.set_wait_ms(wait_ms);
+  const Exchanges& whole = serial(all_in_order()).exchange();
+  return whole.empty() ? whole : run(idle).exchange();
+}
+
+const RequestWork& Experiment::work() {
+  if (work_) return *work_;
+  return work_.emplace(serial(all_in_order()).exchange(),
+                       idle_exchanges(std::max(base_.wait_ms(), kIdleTimeMs)));
+}
+
+void Experiment::report(Judged judged) {
+  work().describe_in(judged.trial);
+  const IdleKeys rare = idle_keys_of(idle_exchanges(judged.trial.wait_ms()));
+  judged.trial.mutable_unreported()->Assign(rare.begin(), rare.end());
+  state_.report(std::move(judged.trial), judged.differences);
+}
+
+bool Experiment::overlap() {
+  const Order all = all_in_order();
   const TrialResult& whole = serial(all);
   if (!whole.is_finished() || state_.is_accepted(base_)) return false;
   Trial trial = base_;
   trial.set_way(Trial::HOLD);
   trial.set_hold_ms(2 * whole.longest_ms() + kExtraHoldMs);
   if (fails_at_any(trial, points_among(whole.message_size()))) return true;
+  if (holds_until_polled(trial, points_among(whole.message_size()))) return true;
   if (all.size() == 1) return false;
   if (!whole.message().empty() && fails_at_any(trial, {0})) return true;
   trial.set_way(Trial::AT_ONCE);
   if (fails(trial)) return true;
   trial.set_way(Trial::STALL);
   return whole.message().empty() && fails_at_any(trial, begin_stalls());
+}
+
+// A hold that makes the request time out is halved, since the request is then another one.
+bool Experiment::holds_until_polled(Trial trial, const std::vector<uint32_t>& points) {
+  const uint32_t shortest_ms = trial.hold_ms();
+  uint32_t polling_ms = points.empty() ? 0 : work().polling_period_ms();
+  const auto waits_for_reply = [&] {
+    const TrialResult& result = run(trial);
+    const auto& answers = result.outcome().answer();
+    const auto own = std::ranges::find(answers, 0U, &Answer::request);
+    return own != answers.end() && own->status() > 0 && own->status() < 500 &&
+           result.longest_ms() >= trial.hold_ms();
+  };
+  return std::ranges::any_of(points, [&](uint32_t point) {
+    trial.set_point(point);
+    for (; polling_ms > kExtraHoldMs; polling_ms /= 2) {
+      trial.set_hold_ms(shortest_ms + polling_ms);
+      if (!run(trial).has_struck()) return false;
+      if (waits_for_reply()) return fails(trial);
+    }
+    return false;
+  });
 }
 
 // For a request that sends no message, since its service keeps its state in memory or in files.
@@ -157,6 +211,96 @@ bool Experiment::cut() {
   });
 }
 
+bool Experiment::cut_work() {
+  Trial trial = base_;
+  trial.set_way(Trial::DISCONNECT_WORK);
+  if (!serial({0}).is_finished() || work().exchanges().empty() || state_.is_accepted(trial))
+    return false;
+  trial.set_repeats(true);
+  trial.set_wait_ms(std::max(
+      base_.wait_ms(), std::min(2 * base_.wait_ms() + kTimeToResumeMs, state_.long_wait_ms())));
+  work().describe_in(trial);
+  for (const Trial::Way way : {Trial::DISCONNECT_WORK, Trial::KILL_WORK}) {
+    trial.set_way(way);
+    if (fails_at_any(trial, work().points())) return true;
+  }
+  for (const Exchange& exchange : work().exchanges()) {
+    if (std::ranges::count(state_.summary.service(), exchange.role(), &ServiceCuts::role) > 0)
+      continue;
+    state_.add_gap({.kind = Gap::Kind::kUncutService,
+                    .subject = exchange.role(),
+                    .cause = fmt::format("{} works after {}, but no trial has cut that work",
+                                         exchange.role(), subject_of(trial)),
+                    .remedy = "Test it in a run under faults"});
+  }
+  return false;
+}
+
+bool Experiment::repeat() {
+  Trial trial = base_;
+  trial.set_way(Trial::TWICE);
+  return serial({0}).is_finished() && !state_.is_accepted(trial) && fails(trial);
+}
+
+// What differs between replicas without the request, such as a host name, is masked only here.
+bool Experiment::read_other_replicas() {
+  Trial trial = base_;
+  trial.set_way(Trial::OTHER_REPLICA);
+  uint32_t replicas = 1;
+  for (const Request& read : base_.read())
+    replicas = std::max(replicas, state_.replicas_of(read.role()));
+  if (replicas == 1 || !serial({0}).is_finished() || state_.is_accepted(trial)) return false;
+  const Masks usual = state_.masks;
+  bool has_failed = false;
+  for (uint32_t replica = 1; replica < replicas && !has_failed; ++replica) {
+    trial.set_point(replica);
+    Trial without_request = trial;
+    without_request.clear_tested();
+    state_.masks.learn(serial({}).outcome(), run(without_request).outcome());
+    has_failed = fails(trial);
+  }
+  state_.masks = usual;
+  return has_failed;
+}
+
+// Each replica may leave rows of its own, such as a heartbeat. They differ without the request too.
+bool Experiment::compare_with_single_workers() {
+  Trial trial = base_;
+  trial.set_way(Trial::SCALED);
+  if (!serial({0}).is_finished()) return false;
+  std::set<std::string> scaled;
+  for (const Exchange& exchange : work().exchanges()) {
+    if (state_.replicas_of(exchange.role()) > 1) scaled.insert(exchange.role());
+  }
+  if (scaled.empty() || state_.is_accepted(trial)) return false;
+  state_.add_scaled_workers(scaled);
+  const auto differences_of = [&](const Order& order) {
+    Trial whole = serial_trial(order);
+    whole.set_wait_ms(trial.wait_ms());
+    const TrialResult& single = state_.run(whole, Start::kSingleWorkers);
+    const TrialResult& several = run(whole);
+    if (!single.is_finished() || !several.is_finished()) return std::vector<Difference>();
+    trial.clear_allowed();
+    *trial.add_allowed() = allowed_of(order, single);
+    return mismatch_of(trial, several.outcome(), state_.masks_with_patterns())
+        .value_or(Mismatch())
+        .differences;
+  };
+  count(trial, serial({0}));
+  if (differences_of({0}).empty()) return false;
+  learn_masks({0});
+  vary({0});
+  trial.set_wait_ms(std::max(trial.wait_ms(), state_.long_wait_ms()));
+  const Masks usual = state_.masks;
+  for (const Difference& own : differences_of({})) {
+    if (own.is_in_rows) state_.masks.labels.insert(own.subject);
+  }
+  const std::vector<Difference> differences = differences_of({0});
+  if (!differences.empty() && !state_.is_known(trial, differences)) report({trial, differences});
+  state_.masks = usual;
+  return !differences.empty();
+}
+
 // A restart can cost as much as a hundred trials. The rows alone show that most kills need none.
 bool Experiment::kill_leaves_all_or_nothing(Trial trial) {
   trial.set_repeats(false);
@@ -164,20 +308,41 @@ bool Experiment::kill_leaves_all_or_nothing(Trial trial) {
   const TrialResult& result = run(trial);
   if (!result.is_finished() || !result.failed_check().empty() || judge(trial, state_.masks))
     return false;
-  state_.summary.set_cuts(state_.summary.cuts() + 1);
+  count(trial, result);
+  return true;
+}
+
+void Experiment::count(const Trial& trial, const TrialResult& result) {
+  Summary& summary = state_.summary;
+  if (trial.way() == Trial::TWICE) return summary.set_repetitions(summary.repetitions() + 1);
+  if (check_of(trial) == kReplicasCheck)
+    return summary.set_replica_trials(summary.replica_trials() + 1);
+  if (!is_cut(trial)) return summary.set_overlaps(summary.overlaps() + 1);
+  summary.set_cuts(summary.cuts() + 1);
+  if (result.cut_role().empty()) return;
+  auto& services = *summary.mutable_service();
+  const auto known = std::ranges::find(services, result.cut_role(), &ServiceCuts::role);
+  ServiceCuts& service = known == services.end() ? *services.Add() : *known;
+  service.set_role(result.cut_role());
+  service.set_cuts(service.cuts() + 1);
+}
+
+bool Experiment::is_only_bookkeeping(const Judged& judged) {
+  const auto is_bookkeeping = [&](const Difference& one) { return work().is_bookkeeping(one); };
+  if (!is_cut_of_work(judged.trial) || !std::ranges::all_of(judged.differences, is_bookkeeping))
+    return false;
+  state_.note_limit(
+      fmt::format("After a cut of background work, {} had other values. A worker polls it, so they "
+                  "count as bookkeeping",
+                  judged.differences.front().subject));
   return true;
 }
 
 bool Experiment::fails(Trial trial) {
-  Summary& summary = state_.summary;
   const TrialResult& result = run(trial);
-  if (!result.is_finished() || (trial.way() != Trial::AT_ONCE && !result.has_struck()))
-    return false;
-  if (is_cut(trial)) {
-    summary.set_cuts(summary.cuts() + 1);
-  } else {
-    summary.set_overlaps(summary.overlaps() + 1);
-  }
+  const bool has_point = trial.way() == Trial::HOLD || has_stall(trial) || is_cut(trial);
+  if (!result.is_finished() || (has_point && !result.has_struck())) return false;
+  count(trial, result);
   std::optional<Judged> judged = judge(trial, state_.masks);
   if (judged) learn_masks(judged->nearest.order);
   if (!judged || !(judged = judge(trial, state_.masks))) return false;
@@ -188,30 +353,48 @@ bool Experiment::fails(Trial trial) {
     return !state_.looks_past_rows || !are_only_in_rows(judged->differences);
   };
   if (judge_anew() && !ends_trials() && state_.is_known(trial, judged->differences)) return false;
+  // Work that was cut is often resumed only after a timeout, and waiting is cheaper than varying.
+  if (judged && is_cut_of_work(trial)) {
+    trial.set_wait_ms(std::max(trial.wait_ms(), state_.long_wait_ms()));
+    if (!judge_anew() || is_only_bookkeeping(*judged)) return false;
+  }
   while (judged && std::ranges::count(varied_, judged->nearest.order) == 0) {
     if (state_.is_known(trial, judged->differences)) return ends_trials();
     vary(varied_.emplace_back(judged->nearest.order));
     judge_anew();
   }
   trial.set_wait_ms(std::max(trial.wait_ms(), state_.long_wait_ms()));
-  if (!judged || !judge_anew() || is_repaired_later(judged->trial)) return false;
-  if (!state_.is_known(trial, judged->differences))
-    state_.report(judged->trial, judged->differences);
+  if (!judged || !judge_anew() || is_only_bookkeeping(*judged) || is_repaired_later(*judged))
+    return false;
+  if (!state_.is_known(trial, judged->differences)) report(*judged);
   return ends_trials();
 }
 
 // One long trial is cheap beside all the serial trials that it would need to prove a mismatch.
-bool Experiment::is_repaired_later(const Trial& judged) {
-  if (!is_cut(judged) || state_.examples().has_wait_ms()) return false;
-  Trial patient = judged;
+bool Experiment::is_repaired_later(Judged& judged) {
+  Trial& trial = judged.trial;
+  if ((!is_cut(trial) && trial.way() != Trial::OTHER_REPLICA) || state_.examples().has_wait_ms())
+    return false;
+  Trial patient = trial;
   patient.clear_allowed();
   patient.set_wait_ms(kTimeForRepairMs);
   const TrialResult& result = run(patient);
-  if (!result.is_finished() || mismatch_of(judged, result.outcome(), state_.masks_with_patterns()))
-    return false;
-  state_.note_limit(fmt::format("What a cut left of {} was repaired only after more than {} s",
-                                subject_of(judged), judged.wait_ms() / 1000));
-  return true;
+  if (!result.is_finished()) return false;
+  const std::optional<Mismatch> left =
+      mismatch_of(trial, result.outcome(), state_.masks_with_patterns());
+  if (!left) {
+    state_.note_limit(fmt::format("{} {} was repaired only after more than {} s",
+                                  is_cut(trial) ? "What a cut left of" : "A stale replica after",
+                                  subject_of(trial), trial.wait_ms() / 1000));
+    return true;
+  }
+  // Work that seemed lost has been done again, and the report must say that.
+  if (is_cut_of_work(trial) && std::ranges::all_of(left->differences, &Difference::is_further) &&
+      !std::ranges::all_of(judged.differences, &Difference::is_further)) {
+    trial.set_wait_ms(kTimeForRepairMs);
+    judged.differences = left->differences;
+  }
+  return false;
 }
 
 // The likeliest comes first.
@@ -227,12 +410,15 @@ std::vector<Experiment::Baseline> Experiment::baselines_for(const Trial& trial,
     if (may_lack_first && may_lack_second) all.push_back({});
     return all;
   }
-  const size_t sent = std::min<size_t>(result.outcome().answer_size(), kMaxWholeRequests);
+  const size_t most = state_.promises_one_effect(trial.tested(0)) ? 1 : kMaxWholeRequests;
+  const size_t sent = std::min<size_t>(result.outcome().answer_size(), most);
   for (size_t times = 1; times <= sent; ++times) all.push_back({Order(times, 0)});
   if (may_lack_first) all.push_back({});
   // A restart also takes what a service keeps in memory, such as its sessions.
   if (!trial.repeats() || result.restarted().empty()) return all;
-  for (const Baseline& whole : std::vector(all)) all.push_back({whole.order, Trial::RESTART_AFTER});
+  // A restart in the middle of the work could lose what the cut has lost.
+  const Trial::Way after = is_cut_of_work(trial) ? Trial::RESTART_AFTER_WORK : Trial::RESTART_AFTER;
+  for (const Baseline& whole : std::vector(all)) all.push_back({whole.order, after});
   all.push_back({{0}, Trial::RESTART});
   return all;
 }
@@ -265,7 +451,7 @@ std::optional<Experiment::Judged> Experiment::judge(const Trial& trial, const Ma
 }
 
 bool Experiment::notices_dropped_effect() {
-  const Order all = base_.tested_size() == 1 ? Order{0} : Order{0, 1};
+  const Order all = all_in_order();
   const Order rest(all.begin() + 1, all.end());
   Trial trial = base_;
   *trial.add_allowed() = allowed_of(all, serial(all));

@@ -12,6 +12,7 @@
 #include <optional>
 #include <vector>
 
+#include "sim/programs/requests/search/request_work.h"
 #include "sim/programs/requests/search/search_state.h"
 
 namespace seedbed::examples {
@@ -33,6 +34,10 @@ class Experiment {
   // reported, unless it repeats an earlier finding. See also SearchState::looks_past_rows.
   bool overlap();
   bool cut();
+  bool cut_work();  // the points are those of its background work
+  bool repeat();    // it must promise one effect
+  bool read_other_replicas();
+  bool compare_with_single_workers();
 
   // The control: true if the comparison objects when the first tested request is acknowledged, and
   // has no effect.
@@ -51,9 +56,16 @@ class Experiment {
 
   Trial serial_trial(const Order& order) const;
   const TrialResult& run(const Trial& trial) { return state_.run(trial, start_); }
+  Order all_in_order() const;
+  const Exchanges& idle_exchanges(uint32_t wait_ms);
+  const RequestWork& work();
+  void report(Judged judged);
+  bool holds_until_polled(Trial trial, const std::vector<uint32_t>& points);
+  void count(const Trial& trial, const TrialResult& result);
+  bool is_only_bookkeeping(const Judged& judged);
   std::vector<uint32_t> begin_stalls();
   bool fails_at_any(Trial trial, const std::vector<uint32_t>& points);
-  bool is_repaired_later(const Trial& judged);
+  bool is_repaired_later(Judged& judged);
   bool fails(Trial trial);
   bool kill_leaves_all_or_nothing(Trial trial);
   std::optional<Judged> judge(const Trial& trial, const Masks& masks);
@@ -63,6 +75,7 @@ class Experiment {
   SearchState& state_;
   Trial base_;
   Start start_ = Start::kUsual;
+  std::optional<RequestWork> work_;
   std::vector<Order> varied_;
   std::vector<Allowed> variations_;  // the outcomes of varied serial trials
 };

@@ -40,6 +40,15 @@ void describe_requests(const TrialResult& once, SearchState& state) {
          .cause = fmt::format("the request of {} was not sent: {}", unsent.place(), unsent.why()),
          .remedy = "Write it as a plain HTTP request to a service, or remove it"});
   }
+  for (const std::string& pattern : state.examples().once()) {
+    const auto is_named = [&](const Request& one) { return matches_pattern(one.name(), pattern); };
+    if (once.linked().empty() || std::ranges::any_of(once.linked(), is_named)) continue;
+    state.add_gap(
+        {.kind = Gap::Kind::kUnsentRequest,
+         .subject = pattern,
+         .cause = fmt::format("`once` names {}, and no example request is called so", pattern),
+         .remedy = "Write a method and a path, such as " + once.linked(0).name()});
+  }
   for (int i = 0; i < once.linked_size(); ++i) {
     const Request& request = once.linked(i);
     const Reply& reply = request.recorded();
@@ -78,6 +87,11 @@ Trial requests_of(const Trial& found) {
 bool fails_again(SearchState& state, const Trial& found) {
   if (found.way() == Trial::IN_ORDER) return !state.run(found).failed_check().empty();
   Experiment experiment(state, requests_of(found));
+  if (found.way() == Trial::TWICE)
+    return state.promises_one_effect(found.tested(0)) && experiment.repeat();
+  if (found.way() == Trial::OTHER_REPLICA) return experiment.read_other_replicas();
+  if (found.way() == Trial::SCALED) return experiment.compare_with_single_workers();
+  if (is_cut_of_work(found)) return experiment.cut_work();
   return is_cut(found) ? experiment.cut() : experiment.overlap();
 }
 

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "sim/programs/requests/example_scenario.h"
+#include "sim/programs/requests/records.h"
 #include "sim/programs/requests/trial_words.h"
 #include "sim/run/assignment.h"
 
@@ -45,14 +46,39 @@ Masks SearchState::masks_with_patterns() const {
   return {masks.labels, {examples_->accept().begin(), examples_->accept().end()}};
 }
 
+uint32_t SearchState::replicas_of(const std::string& role) const {
+  const auto found = std::ranges::find(scenario_.data.role(), role, &run::Role::name);
+  CHECK(found != scenario_.data.role().end());
+  return std::max<uint32_t>(found->count(), 1);
+}
+
+bool SearchState::promises_one_effect(const Request& request) const {
+  return !idempotency_key_of(request).empty() ||
+         std::ranges::any_of(examples_->once(), [&](const std::string& pattern) {
+           return matches_pattern(request.name(), pattern);
+         });
+}
+
 TrialRunner& SearchState::runner_of(Start start) {
   if (const auto known = runners_.find(start); known != runners_.end()) return known->second;
   Scenario scenario = deep_copy(scenario_);
   Examples& own = mutable_examples_of(scenario);
   own.clear_trial();
   if (start == Start::kWithStalls) own.mutable_trial()->set_way(Trial::STALL);
+  for (run::Role& role : *scenario.data.mutable_role()) {
+    if (start == Start::kSingleWorkers && scaled_workers_.contains(role.name())) role.set_count(1);
+  }
   const uint64_t seed = options_.seed + (start == Start::kOtherSeed ? 1 : 0);
   return runners_.try_emplace(start, std::move(scenario), seed, stacks_).first->second;
+}
+
+// Each change costs a start.
+void SearchState::add_scaled_workers(const std::set<std::string>& roles) {
+  if (std::ranges::includes(scaled_workers_, roles)) return;
+  scaled_workers_.insert(roles.begin(), roles.end());
+  runners_.erase(Start::kSingleWorkers);
+  std::erase_if(results_,
+                [](const auto& entry) { return entry.first.first == Start::kSingleWorkers; });
 }
 
 void SearchState::count_trial() {

@@ -22,7 +22,8 @@ struct SearchStopped {};
 enum class Start : uint8_t {
   kUsual,
   kWithStalls,
-  kOtherSeed,  // it shows values that a program derives from what it has drawn at its start
+  kOtherSeed,      // it shows values that a program derives from what it has drawn at its start
+  kSingleWorkers,  // the services that do background work have one replica each
 };
 
 class SearchState {
@@ -33,12 +34,17 @@ class SearchState {
   const Examples& examples() const { return *examples_; }
   uint32_t long_wait_ms() const;
   Masks masks_with_patterns() const;
+  uint32_t replicas_of(const std::string& role) const;
+  // True if the request has a key for idempotency, or the user has named it in Examples::once.
+  bool promises_one_effect(const Request& request) const;
 
   // These block. A result stays valid until forget_results(), and until then no trial is run twice.
   TrialResult send_each_once();
   const TrialResult& run(const Trial& trial, Start start = Start::kUsual);
   void keep(const Trial& trial, int stage, Start start = Start::kUsual);
   void forget_results() { results_.clear(); }
+  // Adds roles to those of Start::kSingleWorkers.
+  void add_scaled_workers(const std::set<std::string>& roles);
   // Lets the same finding be reported again.
   void forget_findings();
 
@@ -81,6 +87,7 @@ class SearchState {
   StackPool stacks_;
   std::map<Start, TrialRunner> runners_;
   std::map<std::pair<Start, std::string>, TrialResult> results_;
+  std::set<std::string> scaled_workers_;
   std::vector<Finding> findings_;
   std::set<std::string> failed_checks_;  // other than the comparison
   std::map<std::string, uint64_t> probes_;

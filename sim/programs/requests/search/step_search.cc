@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cctype>
 
 #include "sim/core/strings.h"
 #include "sim/programs/requests/records.h"
@@ -36,13 +35,6 @@ struct Footprint {
   std::string unseen_change;    // why it seems to change something although `written` is empty
   std::vector<UserKind> kinds;  // of the other users that can take the step
 };
-
-std::set<std::string> words_in_text(std::string text) {
-  std::ranges::replace_if(
-      text, [](unsigned char c) { return std::isalnum(c) == 0 && c != '_'; }, ' ');
-  const std::vector<std::string> words = split_words(ascii_lower(text), " ");
-  return {words.begin(), words.end()};
-}
 
 // True if `reader` may read or write something that `writer` writes.
 bool is_affected(const Footprint& reader, const Footprint& writer) {
@@ -151,8 +143,23 @@ class StepSearch {
     }
     keep_affected_reads(trial, {step_});
     if (footprint().peers.size() > 1) Experiment(state_, trial).overlap();
-    if (is_visible) Experiment(state_, trial).cut();
+    if (!is_visible) return true;
+    // A request that counts twice would fail its cuts for the same reason.
+    if (!fails_when_repeated(trial)) Experiment(state_, trial).cut();
+    if (!Experiment(state_, trial).compare_with_single_workers())
+      Experiment(state_, trial).cut_work();
+    Experiment(state_, trial).read_other_replicas();
     return true;
+  }
+
+  bool fails_when_repeated(const Trial& trial) {
+    Experiment alone(state_, trial);
+    if (state_.promises_one_effect(step().request)) return alone.repeat();
+    const TrialResult& twice = alone.serial({0, 0});
+    if (twice.is_finished() &&
+        !subjects_that_differ(twice.outcome(), alone.serial({0}).outcome(), state_.masks).empty())
+      add_once(*state_.summary.mutable_counts_twice(), step().request.name());
+    return false;
   }
 
   // An effect that only the user's `accept` hides is in `written`, and is no gap.
@@ -204,7 +211,7 @@ class StepSearch {
   void note_footprint(const TrialResult& result) {
     Footprint& own = footprint();
     for (const Message& message : result.message()) {
-      own.words.merge(words_in_text(message.text()));
+      for (std::string& word : words_in_message(message.text())) own.words.insert(std::move(word));
       own.peers.insert(message.peer());
     }
     for (const Record& record : result.outcome().record()) {

@@ -1,4 +1,4 @@
-# A shop with six bugs, or with none if FIXED=1.
+# A shop with seven bugs, or with none if FIXED=1.
 services:
   db:
     image: postgres:15

@@ -1,0 +1,2 @@
+# Example requests to applications with a relay, a worker, repeated deliveries and replicas.
+seedbed_python_suites(Background background_test.py)
