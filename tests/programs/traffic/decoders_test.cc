@@ -195,9 +195,77 @@ Dialogue mysql_dialogue(bool is_modern) {
       {kClient, my(0, "\1"), "SQL: disconnect"}};
 }
 
+std::string amqp_frame(uint8_t type, const std::string& payload) {
+  return big(type, 1) + big(1, 2) + big(payload.size(), 4) + payload + "\xce";
+}
+
+std::string amqp_method(uint16_t group, uint16_t method, const std::string& fields) {
+  return amqp_frame(1, big(group, 2) + big(method, 2) + fields);
+}
+
+Dialogue amqp_dialogue() {
+  const std::string content =
+      amqp_frame(2, big(60, 2) + big(0, 2) + big(4, 8) + big(0, 2)) + amqp_frame(3, "lamp");
+  return {{kClient, "AMQP\0\0\x09\x01"s, "AMQP: connect"},
+          {kClient, amqp_method(10, 11, "\0guest\0secret"s), "AMQP: set-up"},
+          {kClient, amqp_method(60, 40, "\0\0\4shop\3new\0"s) + content,
+           "AMQP: publish to shop/new lamp"},
+          {kServer, amqp_method(60, 80, big(1, 8) + big(0, 1)), "AMQP reply: confirm #1"},
+          {kServer, amqp_method(60, 60, "\1t" + big(7, 8) + "\1\0\4jobs"s) + content,
+           "AMQP reply: deliver #7 again from jobs lamp"},
+          {kClient, amqp_method(60, 80, big(7, 8) + big(0, 1)), "AMQP: acknowledge #7"},
+          {kServer, amqp_frame(8, ""), "AMQP reply: heartbeat"}};
+}
+
+Dialogue nats_dialogue() {
+  return {{kServer, "INFO {\"port\":4222}\r\n", "NATS reply: INFO"},
+          {kClient, "CONNECT {\"pass\":\"secret\"}\r\n", "NATS: CONNECT"},
+          {kClient, "PUB orders _INBOX.a 4\r\nlamp\r\n", "NATS: publish to orders lamp"},
+          {kServer, "HMSG orders 1 $JS.ACK.o.1 12 16\r\nNATS/1.0\r\n\r\nlamp\r\n",
+           "NATS reply: deliver from orders lamp"},
+          {kClient, "PUB $JS.ACK.o.1 0\r\n\r\n", "NATS: acknowledge"},
+          {kServer, "HMSG _INBOX.b 2 16 16\r\nNATS/1.0 408\r\n\r\n\r\n",
+           "NATS reply: answer NATS/1.0 408"}};
+}
+
+Dialogue kafka_dialogue() {
+  const auto sized = [](const std::string& bytes) { return big(bytes.size(), 4) + bytes; };
+  const auto request = [&](uint16_t key, uint32_t id) {
+    return sized(big(key, 2) + big(3, 2) + big(id, 4) + big(3, 2) + "app");
+  };
+  return {{kClient, request(18, 1), "Kafka: ApiVersions"},
+          {kServer, sized(big(1, 4) + big(0, 2)), "Kafka reply: answer"},
+          {kClient, request(1, 2), "Kafka: Fetch"},
+          {kServer, sized(big(2, 4) + "\0\6orders"s), "Kafka reply: 8 bytes: orders"},
+          {kClient, request(8, 3), "Kafka: OffsetCommit"}};
+}
+
+Dialogue mongodb_dialogue() {
+  const auto document = [](const std::string& members) {
+    return little(members.size() + 5, 4) + members + '\0';
+  };
+  const auto message = [](const std::string& sections) {
+    return little(sections.size() + 20, 4) + little(1, 8) + little(2013, 4) + little(0, 4) +
+           sections;
+  };
+  const std::string rows = "documents\0"s + document("\x10n\0"s + little(7, 4));
+  return {
+      {kClient, message('\0' + document("\x10saslStart\0"s + little(1, 4))), "MongoDB: saslStart"},
+      {kServer,
+       message('\0' + document("\x08"
+                               "done\0\1"s)),
+       "MongoDB reply: answer"},
+      {kClient,
+       message('\0' + document("\2insert\0"s + little(5, 4) + "jobs\0\nlsid\0"s) + "\1" +
+               little(rows.size() + 4, 4) + rows),
+       "MongoDB: {insert: \"jobs\"} {n: 7}"},
+      {kServer, message('\0' + document("\x10n\0"s + little(1, 4))), "MongoDB reply: {n: 1}"}};
+}
+
 std::vector<Dialogue> all_dialogues() {
-  return {http_dialogue(), postgres_dialogue(), resp_dialogue(), mysql_dialogue(false),
-          mysql_dialogue(true)};
+  return {http_dialogue(),       postgres_dialogue(),  resp_dialogue(),
+          mysql_dialogue(false), mysql_dialogue(true), amqp_dialogue(),
+          nats_dialogue(),       kafka_dialogue(),     mongodb_dialogue()};
 }
 
 TEST(Decoders, HttpShowsBodiesAndOnlyTheHeadersThatIdentifyARequest) {
@@ -216,6 +284,14 @@ TEST(Decoders, MysqlShowsStatementsWithParametersAndRows) {
   expect_wording(mysql_dialogue(false));
   expect_wording(mysql_dialogue(true));
 }
+
+TEST(Decoders, BrokersShowWhatIsPublishedDeliveredAndAcknowledgedButNoPassword) {
+  expect_wording(amqp_dialogue());
+  expect_wording(nats_dialogue());
+  expect_wording(kafka_dialogue());
+}
+
+TEST(Decoders, MongoDbShowsCommandsWithTheirDocuments) { expect_wording(mongodb_dialogue()); }
 
 TEST(Decoders, AnInlineCommandBeginsAConnectionOnlyAtThePortOfRedis) {
   expect_wording(

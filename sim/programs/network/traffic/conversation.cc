@@ -81,8 +81,10 @@ void Conversation::pair_message(Side from) {
 }
 
 Unit Conversation::read_first_unit(Side from, std::string_view bytes) {
-  std::array candidates{make_http_decoder(), make_postgres_decoder(), make_mysql_decoder(),
-                        make_resp_decoder(server_port_)};
+  std::array candidates{make_http_decoder(),  make_postgres_decoder(),
+                        make_mysql_decoder(), make_resp_decoder(server_port_),
+                        make_amqp_decoder(),  make_nats_decoder(),
+                        make_kafka_decoder(), make_mongodb_decoder()};
   bool is_undecided = false;
   for (std::unique_ptr<Decoder>& candidate : candidates) {
     Unit unit = candidate->read(from, bytes);
@@ -108,7 +110,8 @@ std::string Conversation::describe(const StreamSegment& segment, const Stream& s
   }
   if (content.empty() && size == 0) return "";
   std::string kind = is_resent ? " resent" : content.empty() ? " part" : "";
-  if (kind.empty() && segment.from == Side::kServer && answered_ < request_segments_)
+  if (kind.empty() && segment.from == Side::kServer && !is_duplex() &&
+      answered_ < request_segments_)
     kind = fmt::format(" ({} behind)", request_segments_ - answered_);
   if (content.empty() && !is_resent && !has_failed_) content = decoder_->progress(segment.from);
   if (content.empty()) content = fmt::format("{} byte{}", size, size == 1 ? "" : "s");

@@ -37,7 +37,8 @@ class Conversation {
   // repeats earlier bytes. It ends in " (2 behind)" if two segments with requests have followed the
   // request that a reply answers.
   std::string read(const StreamSegment& segment);
-  // As Decoder::executions().
+  // As the functions of Decoder.
+  bool is_duplex() const { return decoder_ != nullptr && !has_failed_ && decoder_->is_duplex(); }
   std::optional<uint64_t> executions() const {
     return decoder_ == nullptr || has_failed_ ? std::nullopt : decoder_->executions();
   }

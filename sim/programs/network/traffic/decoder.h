@@ -46,6 +46,8 @@ class Decoder {
   virtual std::string_view name() const = 0;
   // True if each request gets a reply, in the order of the requests.
   virtual bool answers_in_order() const { return false; }
+  // True if both sides send when they like, so that no reply belongs to the latest message.
+  virtual bool is_duplex() const { return false; }
   // Reads the unit with which `bytes` begin; they are not empty. After an incomplete unit, the same
   // bytes come again with more. After an invalid one, the decoder is not used again.
   virtual Unit read(Side from, std::string_view bytes) = 0;
@@ -66,6 +68,10 @@ inline bool holds_unit(std::string_view bytes, uint64_t size) {
 std::unique_ptr<Decoder> make_http_decoder();
 std::unique_ptr<Decoder> make_postgres_decoder();
 std::unique_ptr<Decoder> make_mysql_decoder();
+std::unique_ptr<Decoder> make_amqp_decoder();
+std::unique_ptr<Decoder> make_nats_decoder();
+std::unique_ptr<Decoder> make_kafka_decoder();
+std::unique_ptr<Decoder> make_mongodb_decoder();
 // A connection may begin with an inline command only at a standard port of Redis.
 std::unique_ptr<Decoder> make_resp_decoder(uint16_t server_port);
 
