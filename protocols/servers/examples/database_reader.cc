@@ -28,6 +28,7 @@ std::unique_ptr<DatabaseSource> make_database_source(programs::Machine& server,
     if (name == "psql") return make_postgres_source(server, client);
     if (name == "mariadb" || name == "mysql") return make_mariadb_source(server, client);
     if (name == "redis-cli" || name == "valkey-cli") return make_redis_source(server, client);
+    if (name == "seedbed-rows") return make_line_source(server, client);
   }
   return nullptr;
 }
@@ -99,7 +100,7 @@ void DatabaseReader::offer(programs::Machine& server) {
                   : make_sqlite_source(server, shared->files);
   if (source == nullptr) {
     reader->without_client_[shared->role] =
-        "its client is none of psql, mariadb, mysql and redis-cli";
+        "its client is none of psql, mariadb, mysql, redis-cli and seedbed-rows";
     return;
   }
   reader->servers_[node] = shared;

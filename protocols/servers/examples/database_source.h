@@ -42,6 +42,7 @@ class DatabaseSource {
 std::unique_ptr<DatabaseSource> make_postgres_source(programs::Machine& server, std::string client);
 std::unique_ptr<DatabaseSource> make_mariadb_source(programs::Machine& server, std::string client);
 std::unique_ptr<DatabaseSource> make_redis_source(programs::Machine& server, std::string client);
+std::unique_ptr<DatabaseSource> make_line_source(programs::Machine& server, std::string client);
 
 // The files of the folder `scripts`, by name.
 std::map<std::string, std::string> database_scripts();

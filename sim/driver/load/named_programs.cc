@@ -119,6 +119,14 @@ std::string complaint_about_program(const CommandOfRole& named, const programs::
   if (complaint.empty() || role == nullptr || words.empty()) return complaint;
   if (may_be_laid_out(*role, words.front())) return "";
   if (!role->container || !role->container->could_use_image) return complaint;
+  // The `command` of an unknown image may be only the arguments of its entry point.
+  if (named.role->package().empty() && role->stands_in_for != "its build") {
+    return fmt::format(
+        "the service needs its image ({}), which takes --images and Docker or Podman, since this "
+        "host has no program `{}`. Otherwise name a program of the host in the service's "
+        "`x-seedbed: {{command: ...}}`, or give the service a profile to leave it out",
+        role->stands_in_for, words.front());
+  }
   return fmt::format(
       "{}. Otherwise the service needs its image ({}), which takes --images and Docker or Podman",
       complaint, role->stands_in_for);

@@ -128,6 +128,7 @@ Words redis_example_client(const Service& service) {
 Words example_client_of(const Service& service, RunsIn place) {
   if (!service.keys["x-seedbed"]["command"].is_null()) return {};
   if (place == RunsIn::kHost) {
+    if (Words client = client_of_broker_image(service); !client.empty()) return client;
     const Words of_queries = sql_client_of(service);
     if (of_queries.empty()) return redis_example_client(service);
     return of_queries[0] == "psql" ? postgres_example_client(service)

@@ -7,6 +7,7 @@
 
 #include "sim/os/process/variables.h"
 #include "sim/os/secrets/secrets.h"
+#include "sim/programs/compose/broker_images.h"
 #include "sim/programs/compose/mariadb_image.h"
 #include "sim/programs/compose/mounts.h"
 #include "sim/programs/compose/service_keys.h"
@@ -163,24 +164,35 @@ Words sql_client_of(const Service& service) {
           variables["POSTGRES_DB"].empty() ? user : variables["POSTGRES_DB"]};
 }
 
+Words client_of_broker_image(const Service& service) {
+  return broker_client_of(service, official_name(service.image).repository);
+}
+
 void stand_in_for_known_image(RoleDraft& role, Warnings& warnings) {
   const ImageName name = official_name(role.service.image);
   if (!role.service.build_context.empty()) return;
+  std::string server;
   if (name.repository == "postgres") {
+    server = "initdb";
     stand_in_for_postgres(role, name.tag, warnings);
   } else if (name.repository == "redis") {
+    server = "redis-server";
     stand_in_for_redis(role);
   } else if (name.repository == "mariadb" || name.repository == "mysql") {
+    server = "mariadbd";
     stand_in_for_mariadb(role);
     role.is_stand_in = starts_mariadb(role.service);
     if (role.is_stand_in) remove_database_volume(role.service, "/var/lib/mysql", warnings);
+  } else if (const auto broker = stand_in_for_broker(role, name.repository)) {
+    server = *broker;
+    role.is_stand_in = true;
+    for (const char* const folder :
+         {"/var/lib/rabbitmq/mnesia", "/data/db", "/var/lib/kafka/data", "/bitnami/kafka"})
+      remove_database_volume(role.service, folder, warnings);
   } else {
     return;
   }
   role.is_known_image = true;
-  const std::string server = name.repository == "postgres" ? "initdb"
-                             : name.repository == "redis"  ? "redis-server"
-                                                           : "mariadbd";
   role.lacks_program = (role.is_stand_in || role.lacks_program) &&
                        find_on_path(server, "", role.fields["env"].texts()) == server;
 }

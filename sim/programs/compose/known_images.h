@@ -1,5 +1,5 @@
 // The official images that programs of the host replace by default: postgres, redis,
-// mariadb and mysql.
+// mariadb and mysql, and those of broker_images.h.
 #pragma once
 
 #include <map>
@@ -15,6 +15,9 @@ void stand_in_for_known_image(RoleDraft& role, Warnings& warnings);
 
 // A command that reaches the database of such a service from its own node. Empty if it has none.
 Words sql_client_of(const Service& service);
+
+// As broker_client_of().
+Words client_of_broker_image(const Service& service);
 
 // True if `word`, as the first of a command of `service`, runs the program `name` that an official
 // image has in /usr/local/bin, and not a file of the user's.

@@ -17,8 +17,8 @@ namespace seedbed::programs {
 namespace {
 
 // Without these, a program of the host may not find its parts.
-constexpr std::array<std::string_view, 5> kVariablesOfInstallation{"HOME", "LD_LIBRARY_PATH",
-                                                                   "PATH", "TMPDIR", "USER"};
+constexpr std::array<std::string_view, 6> kVariablesOfInstallation{
+    "CLASSPATH", "HOME", "LD_LIBRARY_PATH", "PATH", "TMPDIR", "USER"};
 
 // These entries of RolePlan::not_simulated withhold something that a program may need. The others
 // are restrictions, or MountWatch notices their use.
