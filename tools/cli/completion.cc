@@ -156,7 +156,8 @@ Words option_names(const CLI::App& verb) {
 Words values_of(const std::string& option, const Words& typed, const Context& context) {
   if (option == "--mutant") return mutants(typed, context);
   if (option == "--lang") return project_languages(context);
-  if (option == "--template") return {"application", "protocol", "server", "store", "skill"};
+  if (option == "--template")
+    return {"application", "outbox", "protocol", "server", "store", "skill"};
   if (option == "--explorer")
     return {"uniform", "dense", "pct", "crash-points", "mutate", "functions", "auto"};
   if (option == "--measure") return metric_kinds();

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "protocols/servers/examples/database_reader.h"
+#include "protocols/servers/examples/day_leaps.h"
 #include "protocols/servers/examples/request_sender.h"
 #include "protocols/servers/examples/service_traffic.h"
 #include "sim/programs/channels/turns.h"
@@ -39,6 +40,10 @@ constexpr Duration kPauseUntilListening = 250ms;
 // The background work of the requests before the tested ones is over by then, as a rule.
 constexpr Duration kRestBeforeTest = 3s;
 constexpr Duration kPollOfHold = 100us;
+constexpr Duration kPollOfWork = 5ms;
+// A server with a short backlog has accepted one connection before the next comes.
+constexpr Duration kGapInCrowd = 3ms;
+constexpr Duration kStandstill = 4s;
 // A client waits 1, 2, 4 and 8 s before it repeats a request.
 constexpr int kMaxRepetitions = 4;
 constexpr int kRepetitionsBeforeRestart = 2;
@@ -145,9 +150,48 @@ class ExampleClient final : public Process {
     traffic_.await_silence();
     traffic_.end_requests();
     env_.sleep(trial().wait_ms() * 1ms);
+    if (trial().days() > 0) spend_days();
     traffic_.end_test();
     if (trial().way() == Trial::RESTART_AFTER_WORK) restart_roles();
     look_at_outcome(rows, accepted);
+  }
+
+  void spend_days() {
+    traffic_.begin_days();
+    leap_through_days(machine_, trial().days(), [this] {
+      await_restarts();
+      traffic_.await_end_of_work();
+    });
+  }
+
+  // Copies that only queue are answered one after another. A standstill ends with timeouts, the
+  // first of which is the only answer in the outcome.
+  void send_crowd() {
+    const std::optional<Request> request = examples::filled(trial().tested(0), variables_);
+    if (!request) return;
+    const NodeId server = server_of(*request, 0);
+    tell_step(env_, fmt::format("A: {} copies of {} {}", trial().point(), request->method(),
+                                request->target()));
+    traffic_.begin_request(0, server);
+    std::vector<uint64_t> open;
+    for (; open.size() < trial().point(); env_.sleep(kGapInCrowd))
+      open.push_back(sender_->begin(*request, server, NewCookies::kIgnored));
+    const auto is_answered = [this](uint64_t id) { return sender_->is_answered(id); };
+    for (NodeTime last = env_.now(); !open.empty(); last = env_.now()) {
+      machine_.wait_until([&] { return std::ranges::any_of(open, is_answered); });
+      const auto answered = std::ranges::find_if(open, is_answered);
+      const Reply reply = sender_->await(*answered).reply;
+      const Duration gap = env_.now() - last;
+      if (standstill_.empty() && needs_repetition(reply) &&
+          gap > trial().hold_ms() * 1ms + kStandstill) {
+        standstill_ =
+            fmt::format("{} of them waited for {} s without any answer, and the first then got {}",
+                        open.size(), gap / 1s, examples::status_in_words(reply.status()));
+        result().mutable_outcome()->add_answer()->set_status(reply.status());
+      }
+      open.erase(answered);
+    }
+    traffic_.end_request(0);
   }
 
   void fill_caches_of_replica() {
@@ -160,6 +204,8 @@ class ExampleClient final : public Process {
   void send_tested_requests() {
     const Trial::Way way = trial().way();
     if (way == Trial::HOLD || way == Trial::STALL || way == Trial::AT_ONCE) return overlap();
+    if (way == Trial::HOLD_WORK) return overlap_work();
+    if (way == Trial::CROWD) return send_crowd();
     if (examples::is_cut(trial())) return cut_short();
     if (way == Trial::RESTART) restart_roles();
     for (int i = 0; i < trial().tested_size(); ++i) {
@@ -196,6 +242,14 @@ class ExampleClient final : public Process {
       finish_tested(*answered);
       open.erase(answered);
     }
+  }
+
+  void overlap_work() {
+    finish_tested(begin_tested(0));
+    for (const NodeTime end = env_.now() + trial().wait_ms() * 1ms;
+         !has_struck() && env_.now() < end;)
+      env_.sleep(kPollOfWork);
+    if (trial().tested_size() > 1) finish_tested(begin_tested(1));
   }
 
   bool has_struck() const { return traffic_.has_struck() || thread_hold_->has_struck(); }
@@ -317,7 +371,11 @@ class ExampleClient final : public Process {
       look.set_cut_role(traffic_.cut_role());
       look.set_fate_of_work(
           examples::fate_of_work(trial().work(), trial().point(), traffic_.exchanges()));
+    } else if (examples::is_cut(trial())) {
+      look.set_fate_of_work(
+          examples::fate_of_request(trial().work(), trial().point(), traffic_.sent_texts()));
     }
+    look.set_standstill(standstill_);
     env_.probe(look);
   }
 
@@ -326,6 +384,8 @@ class ExampleClient final : public Process {
       examples::Message& message = *result().add_message();
       message.set_peer(role_name(seen.peer));
       message.set_text(seen.text);
+      message.set_role(role_name(seen.sender));
+      message.set_connection(seen.connection);
       message.set_is_to_database(databases_->knows(seen.peer));
       message.set_has_known_effect(message.is_to_database() ||
                                    std::ranges::count(examples_.outside_role(), message.peer()) >
@@ -405,6 +465,7 @@ class ExampleClient final : public Process {
   std::optional<RequestSender> sender_;
   examples::VariableValues variables_;
   int replica_of_reads_ = 0;
+  std::string standstill_;
   bool has_been_refused_ = false;  // for all of kTimeToListen, so that later requests need not wait
 };
 

@@ -73,6 +73,36 @@ class OutcomeCheck final : public Checker {
   std::vector<Fact> steps_;
 };
 
+class CrowdCheck final : public Checker {
+ public:
+  explicit CrowdCheck(const Trial& trial) : Checker(examples::kCrowdCheck), trial_(trial) {}
+
+  EventKinds interests() const override { return EventKinds(EventKind::kProbe); }
+
+  void on_event(const TraceEvent& event) override {
+    const auto* const step = payload_as<examples::Step>(event);
+    if (step != nullptr && steps_.size() < kMaxToldSteps)
+      steps_.push_back(fact(event, step->text()));
+    const auto* const look = payload_as<examples::Look>(event);
+    if (look == nullptr) return;
+    evaluated();
+    if (look->standstill().empty()) return;
+    const std::string subject = examples::subject_of(trial_);
+    conclude(CheckStatus::kLiveness,
+             fmt::format("after {} copies of {} met at one point, {}", trial_.point(), subject,
+                         look->standstill()),
+             std::move(steps_), event.index,
+             {.expected = "answers one after another. A request that takes a second connection "
+                          "while it holds one can exhaust its pool",
+              .keys = {examples::label_of(trial_)},
+              .diagnosis = {.role = trial_.tested(0).role(), .site = subject}});
+  }
+
+ private:
+  const Trial& trial_;
+  std::vector<Fact> steps_;
+};
+
 CheckSpec check_of_outcomes(const char* name, const char* promise) {
   return {name, promise, Evidence::kWorld, [name](const Setup& setup) -> std::unique_ptr<Checker> {
             const Trial& trial = examples_in(setup).trial();
@@ -93,10 +123,17 @@ std::vector<CheckSpec> checks_of_examples() {
           check_of_outcomes(
               examples::kReplicasCheck,
               "several replicas do what one would, and in the end answer the reads alike"),
+          {examples::kCrowdCheck, "many copies of a request do not block each other",
+           Evidence::kClients,
+           [](const Setup& setup) -> std::unique_ptr<Checker> {
+             const Trial& trial = examples_in(setup).trial();
+             return trial.way() == Trial::CROWD ? std::make_unique<CrowdCheck>(trial) : nullptr;
+           }},
           {"Requests", "an example request succeeds", Evidence::kClients,
            [](const Setup& setup) -> std::unique_ptr<Checker> {
-             const bool is_wanted =
-                 sends_examples(setup) && examples_in(setup).trial().allowed().empty();
+             const bool is_wanted = sends_examples(setup) &&
+                                    examples_in(setup).trial().allowed().empty() &&
+                                    examples_in(setup).trial().way() != Trial::CROWD;
              return is_wanted ? std::make_unique<RequestsCheck>() : nullptr;
            }}};
 }

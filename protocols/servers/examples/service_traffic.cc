@@ -20,6 +20,8 @@ constexpr Duration kSilence = 50ms;
 constexpr Duration kMaxWaitForSilence = 1s;
 // A request may need the background work that it has caused, as in a call through a queue.
 constexpr Duration kMaxDelayOfPush = 200ms;
+constexpr Duration kRestAfterWork = 5s;
+constexpr Duration kMaxWaitForWork = 60s;
 constexpr Duration kTimeToDie = 50ms;
 constexpr int kMaxExchanges = 20'000;
 constexpr size_t kMaxOutsideStreamBytes = size_t{16} << 20;
@@ -66,6 +68,8 @@ ServiceTraffic::Fate ServiceTraffic::admit(Env& sender, const Packet& segment) {
       std::ranges::count(setup_.servers, receiver) == 0)
     return Fate::kSent;
   Link& link = link_of(sender.self(), segment);
+  link.is_broken |= sender.self() == dying_.node && segment.connection != dying_.connection &&
+                    scheduler_.now() < dying_.until;
   if (link.is_broken) return Fate::kDropped;
   using Side = programs::traffic::Side;
   const size_t side = segment.from_opener ? 0 : 1;
@@ -82,6 +86,8 @@ ServiceTraffic::Fate ServiceTraffic::admit(Env& sender, const Packet& segment) {
   link.sent[side] = end;
   last_data_ = scheduler_.now();
   const std::string text = content_of_segment(decoded, new_bytes);
+  if (link.conversation.is_duplex())
+    return admit_duplex(sender, link, {segment.connection, segment.from_opener}, text);
   return segment.from_opener ? admit_message(link, segment.connection, text)
                              : admit_reply(sender, link, segment.connection, text);
 }
@@ -108,6 +114,8 @@ ServiceTraffic::Fate ServiceTraffic::admit_message(Link& link, uint64_t connecti
                                                    const std::string& text) {
   link.last_message = scheduler_.now();
   const std::optional<uint32_t> request = cause_of_message(link);
+  if (is_in_days_ && !has_struck_ && has_form_in_trial(link, text))
+    return strike(link, {connection, true});
   if (link.open && (link.open->request || !request)) {
     link.open->text = text;  // the last segment of a message says most
     return Fate::kSent;
@@ -121,18 +129,72 @@ ServiceTraffic::Fate ServiceTraffic::admit_message(Link& link, uint64_t connecti
   return is_due ? strike(link, {connection, true}) : Fate::kSent;
 }
 
-ServiceTraffic::Fate ServiceTraffic::admit_reply(Env& sender, Link& link, uint64_t connection,
-                                                 const std::string& text) {
-  // What a queue pushes to a waiting worker is held until the request is answered. Otherwise no
-  // request would ever be whole before its background work begins.
+bool ServiceTraffic::has_form_in_trial(const Link& link, const std::string& message) const {
+  if (!awaited_form_) return false;
+  examples::Exchange exchange;
+  exchange.set_role(role_name(link.opener));
+  exchange.set_peer(role_name(link.acceptor));
+  exchange.set_message(message);
+  return examples::form_of_message(exchange) == *awaited_form_;
+}
+
+// What a queue pushes to a waiting worker is held until the request is answered. Otherwise no
+// request would ever be whole before its background work begins.
+ServiceTraffic::Fate ServiceTraffic::delay_push(const Link& link, uint64_t connection) {
   const bool is_push = requests_.size() == 1 && !(has_struck_ && is_first_request_) &&
                        link.last_message < requests_.begin()->second.begin;
-  if (is_push) pushes_.emplace_back(connection, false);
-  const Fate usual = is_push ? hold({connection, false}, kMaxDelayOfPush) : Fate::kSent;
+  if (!is_push) return Fate::kSent;
+  pushes_.emplace_back(connection, false);
+  return hold({connection, false}, kMaxDelayOfPush);
+}
+
+// Each message that publishes, delivers or acknowledges is a point by itself, in either direction.
+ServiceTraffic::Fate ServiceTraffic::admit_duplex(Env& sender, Link& link, Direction direction,
+                                                  const std::string& text) {
+  const auto [connection, is_message] = direction;
+  link.open.reset();
+  const uint64_t executions = link.conversation.executions().value_or(0);
+  if (std::exchange(link.answered_executions, executions) == executions) return Fate::kSent;
+  if (is_message) {
+    link.last_message = scheduler_.now();
+    link.last_request = cause_of_message(link);
+  }
+  const Fate usual = is_message ? Fate::kSent : delay_push(link, connection);
+  const auto request = link.last_request ? requests_.find(*link.last_request) : requests_.end();
+  if (request == requests_.end() || link.last_message < request->second.begin) {
+    const bool is_due =
+        (is_message && is_in_days_ && !has_struck_ && has_form_in_trial(link, text)) ||
+        note_exchange(sender, link, {.text = is_message ? text : "", .begin = scheduler_.now()},
+                      is_message ? "" : text);
+    return is_due ? strike(link, direction) : usual;
+  }
+  if (!trial_ || !has_tested_requests_) return usual;
+  tell_step(sender, fmt::format("{}: {}{}", examples::letter_of(request->first),
+                                is_message ? "" : " => ", text));
+  return request->first == 0 && note_point(link, connection, text) ? strike(link, direction)
+                                                                   : usual;
+}
+
+// Takes a message of the first request. Returns true if the trial is to strike there.
+bool ServiceTraffic::note_point(const Link& link, uint64_t connection, const std::string& text) {
+  sent_texts_.insert(text);
+  if (!is_first_request_ || has_struck_) return false;
+  messages_.push_back({link.acceptor, text, link.opener, connection});
+  const Trial::Way way = trial_->way();
+  return messages_.size() == trial_->point() &&
+         (way == Trial::HOLD || way == Trial::DISCONNECT || way == Trial::KILL);
+}
+
+ServiceTraffic::Fate ServiceTraffic::admit_reply(Env& sender, Link& link, uint64_t connection,
+                                                 const std::string& text) {
+  const Fate usual = delay_push(link, connection);
+  const bool is_push = usual == Fate::kHeld;
   // The segments of one reply leave together.
   const bool is_new = std::exchange(link.last_reply, scheduler_.now()) < scheduler_.now();
   if (!link.open) {
-    const bool is_due = is_new && note_exchange(sender, link, {.begin = scheduler_.now()}, text);
+    // A protocol that tells its executions sends nothing else unasked than news of the server.
+    const bool is_due = is_new && !link.conversation.executions() &&
+                        note_exchange(sender, link, {.begin = scheduler_.now()}, text);
     return is_due ? strike(link, {connection, false}) : usual;
   }
   const OpenMessage message = *std::exchange(link.open, std::nullopt);
@@ -152,13 +214,12 @@ ServiceTraffic::Fate ServiceTraffic::admit_reply(Env& sender, Link& link, uint64
                                              : examples::letter_of(*message.request);
   if (!is_push && (!requests_.empty() || scheduler_.now() < last_answer_ + kMaxWaitForSilence))
     tell_step(sender, fmt::format("{}: {}  => {}", cause, message.text, text));
-  if (message.request == 0 && is_first_request_ && !has_struck_) {
-    messages_.push_back({link.acceptor, message.text});
-    if (messages_.size() == trial_->point() &&
-        (trial_->way() == Trial::HOLD || trial_->way() == Trial::DISCONNECT ||
-         trial_->way() == Trial::KILL))
-      return strike(link, {connection, false});
-  }
+  if (message.request == 0 && note_point(link, connection, message.text))
+    return strike(link, {connection, false});
+  const Time end_of_meeting = begin_of_test_ + trial_->hold_ms() * 1ms;
+  if (trial_->way() == Trial::CROWD && scheduler_.now() < end_of_meeting &&
+      has_form_in_trial(link, message.text))
+    return hold({connection, false}, end_of_meeting - scheduler_.now());
   if (!message.request || trial_->slow_reply_ms() == 0) return usual;
   return hold({connection, false}, trial_->slow_reply_ms() * 1ms);
 }
@@ -175,7 +236,9 @@ bool ServiceTraffic::note_exchange(Env& sender, const Link& link, const OpenMess
   exchange.set_node(static_cast<uint32_t>(link.opener));
   exchange.set_message(message.text);
   exchange.set_reply(reply);
-  exchange.set_pause_ms(message.begin > previous ? (message.begin - previous) / 1ms : 0);
+  if (!message.text.empty() && message.begin > previous)
+    exchange.set_pause_ms((message.begin - previous) / 1ms);
+  exchange.set_is_scheduled(is_in_days_);
   exchange.set_has_waited(message.begin < begin_of_test_);
   // What the nodes of one service or of a database say to each other is their own business.
   const auto& databases = setup_.options_as<wire::Options>().examples().database();
@@ -183,27 +246,36 @@ bool ServiceTraffic::note_exchange(Env& sender, const Link& link, const OpenMess
       std::ranges::count(databases, exchange.role(), &examples::Database::role) > 0 ||
       !work_filter_.takes(exchange))
     return false;
-  const bool is_due =
-      examples::is_cut_of_work(*trial_) && std::cmp_equal(exchanges_.size() + 1, trial_->point());
+  last_work_ = scheduler_.now();
+  const bool is_due = examples::has_point_in_work(*trial_) && !has_struck_ &&
+                      std::cmp_equal(exchanges_.size() + 1, trial_->point());
   const bool looks_idle = exchange.is_routine() || examples::is_idle(exchange, unreported_);
   const bool ends_work = exchange.is_routine() && scheduler_.now() < previous + kSilence;
   if (follows_work_ && (is_due || ends_work || !looks_idle)) {
-    tell_step(sender,
-              message.text.empty()
-                  ? fmt::format("{} gets from {}: {}", exchange.role(), exchange.peer(), reply)
-                  : fmt::format("{}: {}  => {}", exchange.role(), message.text, reply));
+    tell_step(sender, message.text.empty()
+                          ? fmt::format("{} gets: {}", exchange.role(), reply)
+                          : fmt::format("{}: {}{}{}", exchange.role(), message.text,
+                                        reply.empty() ? "" : "  => ", reply));
   }
-  *exchanges_.Add() = std::move(exchange);
+  // A lost connection takes a message without a reply with it.
+  if (!is_due || !reply.empty() || trial_->way() != Trial::DISCONNECT_WORK)
+    *exchanges_.Add() = std::move(exchange);
   return is_due;
 }
 
 ServiceTraffic::Fate ServiceTraffic::strike(Link& link, Direction direction) {
   has_struck_ = true;
   release_pushes();
+  const char* const what = direction.second ? "that message" : "that reply";
+  if (trial_->way() == Trial::HOLD_WORK) {
+    tell_step(*client_,
+              fmt::format("The work of A is held here: {} takes {} ms", what, trial_->hold_ms()));
+    return hold(direction, trial_->hold_ms() * 1ms);
+  }
   if (trial_->way() == Trial::HOLD) {
-    tell_step(*client_, fmt::format("A is held here: {} takes {} ms",
-                                    direction.second ? "its first message" : "that reply",
-                                    trial_->hold_ms()));
+    tell_step(*client_,
+              fmt::format("A is held here: {} takes {} ms",
+                          trial_->point() == 0 ? "its first message" : what, trial_->hold_ms()));
     requests_.at(0).held_until = scheduler_.now() + trial_->hold_ms() * 1ms;
     return hold(direction, trial_->hold_ms() * 1ms);
   }
@@ -213,14 +285,21 @@ ServiceTraffic::Fate ServiceTraffic::strike(Link& link, Direction direction) {
   const char* const victim = examples::is_cut_of_work(*trial_) ? "The work" : "A";
   if (!examples::is_kill(*trial_)) {
     tell_step(*client_,
-              fmt::format("{} is cut here: the connection breaks, and that reply is lost", victim));
+              fmt::format("{} is cut here: the connection breaks, and {} is lost", victim, what));
     link.is_broken = true;
     return Fate::kDropped;
   }
-  tell_step(*client_, fmt::format("{} is cut here: {} is killed before it gets that reply", victim,
-                                  cut_role_));
+  const bool skips_job = trial_->point() == 0;
+  const char* const moment = skips_job          ? "before it sends"
+                             : direction.second ? "after it has sent"
+                                                : "before it gets";
+  tell_step(*client_,
+            fmt::format("{} is cut here: {} is killed {} {}", victim, cut_role_, moment, what));
   run_.nodes[link.opener].kill_server();
-  return hold(direction, kTimeToDie);
+  if (!direction.second) return hold(direction, kTimeToDie);
+  dying_ = {link.opener, direction.first, scheduler_.now() + kTimeToDie};
+  link.is_broken = skips_job;
+  return skips_job ? Fate::kDropped : Fate::kSent;
 }
 
 ServiceTraffic::Fate ServiceTraffic::hold(Direction direction, Duration length) {
@@ -262,9 +341,15 @@ void ServiceTraffic::begin_test(const Trial& trial, Env& client) {
   trial_->set_repeats(trial.repeats());
   trial_->set_slow_reply_ms(trial.slow_reply_ms());
   follows_work_ =
-      !trial.idle().empty() || !trial.unreported().empty() || examples::is_cut_of_work(trial);
+      !trial.idle().empty() || !trial.unreported().empty() || examples::has_point_in_work(trial);
   work_filter_ = examples::WorkFilter({trial.idle().begin(), trial.idle().end()});
   unreported_ = {trial.unreported().begin(), trial.unreported().end()};
+  const bool skips_job = trial.way() == Trial::KILL_WORK && trial.point() == 0;
+  for (const examples::Exchange& exchange : trial.work()) {
+    if (!awaited_form_ && (trial.way() == Trial::CROWD ||
+                           (skips_job && exchange.is_scheduled() && !exchange.message().empty())))
+      awaited_form_ = examples::form_of_message(exchange);
+  }
   begin_of_test_ = scheduler_.now();
   has_tested_requests_ = is_first_request_ = true;
 }
@@ -273,6 +358,13 @@ void ServiceTraffic::await_silence() {
   const Time latest = scheduler_.now() + kMaxWaitForSilence;
   for (Time end; (end = std::min(last_data_ + kSilence, latest)) > scheduler_.now();)
     scheduler_.sleep(end - scheduler_.now());
+}
+
+void ServiceTraffic::await_end_of_work() {
+  const Time latest = scheduler_.now() + kMaxWaitForWork;
+  for (Time end; (end = std::min(last_work_ + kRestAfterWork, latest)) > scheduler_.now();)
+    scheduler_.sleep(end - scheduler_.now());
+  await_silence();
 }
 
 std::vector<examples::Record> ServiceTraffic::accepted_outside() const {

@@ -11,6 +11,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -31,6 +32,8 @@ class ServiceTraffic final : public programs::SegmentGate {
   struct SeenMessage {
     NodeId peer{};
     std::string text;
+    NodeId sender{};
+    uint64_t connection = 0;
   };
 
   // All three must outlive the nodes.
@@ -46,13 +49,18 @@ class ServiceTraffic final : public programs::SegmentGate {
   // From now on, messages are reported as probes, and the next request meets what `trial` plans.
   void begin_test(const examples::Trial& trial, Env& client);
   void end_requests() { has_tested_requests_ = false; }
+  void begin_days() { is_in_days_ = true; }
   void end_test() { trial_.reset(); }  // after the wait for background work
 
   // Blocks until the services have been silent for a moment, or for a second if they never are.
   void await_silence();
+  // Blocks until they have done no work for a few seconds, or for a minute if they never rest.
+  void await_end_of_work();
   bool has_struck() const { return has_struck_; }
   // Those of the first request since begin_test().
   const std::vector<SeenMessage>& messages() const { return messages_; }
+  // The texts of all its messages, also of its repetitions.
+  const std::set<std::string>& sent_texts() const { return sent_texts_; }
   // Those since begin_test() that the trial does not know as idle.
   const examples::Exchanges& exchanges() const { return exchanges_; }
   // The service that has been cut off or killed. Empty if there is none.
@@ -92,6 +100,10 @@ class ServiceTraffic final : public programs::SegmentGate {
   std::optional<uint32_t> cause_of_message(const Link& link) const;
   Fate admit_message(Link& link, uint64_t connection, const std::string& text);
   Fate admit_reply(Env& sender, Link& link, uint64_t connection, const std::string& text);
+  Fate admit_duplex(Env& sender, Link& link, Direction direction, const std::string& text);
+  Fate delay_push(const Link& link, uint64_t connection);
+  bool note_point(const Link& link, uint64_t connection, const std::string& text);
+  bool has_form_in_trial(const Link& link, const std::string& message) const;
   bool note_exchange(Env& sender, const Link& link, const OpenMessage& message,
                      const std::string& reply);
   Fate strike(Link& link, Direction direction);
@@ -108,12 +120,23 @@ class ServiceTraffic final : public programs::SegmentGate {
   std::vector<Direction> pushes_;  // those of held_until_ that wait for the end of a request
   Signal released_;
   Time last_data_{};
+  Time last_work_{};
+  // A service that is killed after a message runs on for a moment, and must send no other.
+  struct {
+    NodeId node{};
+    uint64_t connection = 0;
+    Time until{};
+  } dying_;
   Time last_answer_{};  // to a request of the client
 
   std::optional<examples::Trial> trial_;  // without its requests
   Env* client_ = nullptr;
   Time begin_of_test_{};
   bool has_tested_requests_ = false;
+  bool is_in_days_ = false;
+  std::optional<uint64_t>
+      awaited_form_;  // of the message at which a crowd meets, or a job is skipped
+  std::set<std::string> sent_texts_;
   bool is_first_request_ = false;
   bool has_struck_ = false;
   std::string cut_role_;

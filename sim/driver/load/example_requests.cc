@@ -58,6 +58,10 @@ void require_valid_trial(const Draft& draft, const examples::Trial& trial) {
   if (!Trial::Way_IsValid(way)) refuse_examples(draft, "trial.way is unknown");
   if (trial.tested().empty() && (way != Trial::IN_ORDER || !trial.allowed().empty()))
     refuse_examples(draft, "trial.tested has too few requests for " + Trial::Way_Name(way));
+  constexpr uint32_t kMaxDays = 2;
+  constexpr uint32_t kMaxCopies = 1000;
+  require_example_range(draft, "trial.days", trial.days(), kMaxDays);
+  if (way == Trial::CROWD) require_example_range(draft, "trial.point", trial.point(), kMaxCopies);
   require_example_range(draft, "trial.hold_ms", trial.hold_ms(), kMaxExampleMs);
   require_example_range(draft, "trial.wait_ms", trial.wait_ms(), kMaxExampleMs);
   require_example_range(draft, "trial.delay_ms", trial.delay_ms(), kMaxExampleMs);

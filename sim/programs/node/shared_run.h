@@ -49,9 +49,10 @@ class SharedRun final : public EventSink {
     bool lost_power = false;  // since it last started
     Duration uptime_offset = guest::kUptimeAtStart;            // see GuestOptions
     std::shared_ptr<guest::RestartTemplate> restart_template;  // null unless the role asks for one
-    std::function<void()> kill_server;  // sends SIGKILL to its programs; empty while it is down
-    uint32_t exits_under_control = 0;   // see `after_failure`
-    bool must_listen_again = false;     // it has listened before such an exit
+    std::function<void()> kill_server;     // sends SIGKILL to its programs; empty while it is down
+    std::function<void(bool)> set_paused;  // of the whole node; likewise
+    uint32_t exits_under_control = 0;      // see `after_failure`
+    bool must_listen_again = false;        // it has listened before such an exit
   };
   // What follows when the program of a server fails.
   enum class AfterFailure { kPolicy, kStaysDown, kRestarts };

@@ -21,6 +21,8 @@
 #include "sim/programs/node/service.h"
 #include "sim/run/roles/program_roles.h"
 #include "sim/workload/client_process.h"
+#include "sim/world/node.h"
+#include "sim/world/sim_env.h"
 #include "sim/world/socket_owner.h"
 
 namespace seedbed::programs {
@@ -52,8 +54,15 @@ class ServerHost final : public Process, public SocketOwner {
         if (server_ != nullptr && !server_->has_ended) machine_.send_signal(*server_, SIGKILL);
       });
     };
+    state().set_paused = [&env](bool is_paused) {
+      Node& node = dynamic_cast<SimEnv&>(env).simulated_node();
+      is_paused ? node.pause() : node.resume();
+    };
   }
-  ~ServerHost() override { state().kill_server = nullptr; }
+  ~ServerHost() override {
+    state().kill_server = nullptr;
+    state().set_paused = nullptr;
+  }
 
   void start() override {
     const bool begins_idle = membership_of(machine_).is_idle(machine_.env().self());

@@ -41,6 +41,11 @@ uint64_t key_of_exchange(const Exchange& exchange, bool message_varies, bool rep
              key(exchange.reply(), reply_varies));
 }
 
+std::string told(const Exchange& exchange) {
+  return fmt::format("{} `{}`", exchange.peer(),
+                     cut_with_dots(exchange.message(), kMaxShownMessageBytes));
+}
+
 }  // namespace
 
 uint64_t form_of_message(const Exchange& exchange) {
@@ -91,15 +96,25 @@ std::string fate_of_work(const Exchanges& due, uint32_t point, const Exchanges& 
     return exchange.message().empty() || exchange.is_routine() ? 0
                                                                : surplus[form_of_message(exchange)];
   };
-  const auto told = [](const Exchange& exchange) {
-    return fmt::format("{} `{}`", exchange.peer(),
-                       cut_with_dots(exchange.message(), kMaxShownMessageBytes));
-  };
-  for (int i = static_cast<int>(point); i < due.size(); ++i) {
+  const int cut = static_cast<int>(point) - 1;
+  // A message that has a reply was sent before its cut.
+  for (int i = due[cut].reply().empty() ? cut : cut + 1; i < due.size(); ++i) {
     if (surplus_of(due[i]) < 0) return fmt::format("{} never sent {}", due[i].role(), told(due[i]));
   }
-  const Exchange& cut = due[static_cast<int>(point) - 1];
-  return surplus_of(cut) <= 0 ? "" : fmt::format("{} sent {} again", cut.role(), told(cut));
+  for (int i = cut; i >= 0; --i) {
+    if (surplus_of(due[i]) > 0) return fmt::format("{} sent {} again", due[i].role(), told(due[i]));
+  }
+  return "";
+}
+
+std::string fate_of_request(const Exchanges& due, uint32_t point,
+                            const std::set<std::string>& sent) {
+  for (int i = static_cast<int>(point); i > 0 && i < due.size(); ++i) {
+    if (due[i].peer() != due[static_cast<int>(point) - 1].peer() &&
+        !sent.contains(due[i].message()))
+      return fmt::format("{} never sent {}", due[i].role(), told(due[i]));
+  }
+  return "";
 }
 
 }  // namespace seedbed::examples

@@ -42,5 +42,8 @@ uint64_t form_of_message(const Exchange& exchange);
 // What became of the whole request's work `due` after a cut at its exchange `point`, from 1:
 // "relay never sent queue `LPUSH jobs 1`". Empty if `seen` neither lacks nor repeats a message.
 std::string fate_of_work(const Exchanges& due, uint32_t point, const Exchanges& seen);
+// Likewise for the request's own messages: the first to another peer that no attempt has sent.
+std::string fate_of_request(const Exchanges& due, uint32_t point,
+                            const std::set<std::string>& sent);
 
 }  // namespace seedbed::examples

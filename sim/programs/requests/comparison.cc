@@ -115,8 +115,9 @@ class RecordBalance {
       missing.erase(due);
     }
     for (const FieldList& due : missing) {
-      all.push_back({Difference::Kind::kMissing, subject, subject,
-                     fmt::format("{} lacks the {}", subject, described(due))});
+      all.push_back(
+          {Difference::Kind::kMissing, subject, subject,
+           fmt::format("{} lacks {} {}", subject, due.empty() ? "one" : "the", described(due))});
     }
     return all;
   }

@@ -44,6 +44,9 @@ inline bool is_kill(const Trial& trial) {
 inline bool is_cut_of_work(const Trial& trial) {
   return trial.way() == Trial::DISCONNECT_WORK || trial.way() == Trial::KILL_WORK;
 }
+inline bool has_point_in_work(const Trial& trial) {
+  return is_cut_of_work(trial) || trial.way() == Trial::HOLD_WORK;
+}
 inline bool is_cut(const Trial& trial) {
   return is_kill(trial) || is_cut_of_work(trial) || trial.way() == Trial::DISCONNECT;
 }

@@ -13,7 +13,7 @@ namespace seedbed::examples {
 namespace {
 
 // A request has a timeout of its own, so this bound only has to outlast all requests and waits.
-constexpr int kTimeForAllRequestsMs = 40'000'000;
+constexpr int kTimeForAllRequestsMs = 300'000'000;
 
 // The system's Python starts faster than a wrapper on the PATH, such as pyenv's.
 std::string command_of_sender() {

@@ -47,6 +47,9 @@ std::vector<Difference> told_differences(const Mismatch& mismatch) {
 
 std::string event_in_words(const Trial& trial, const Look& look) {
   const char* const cause = is_kill(trial) ? "a kill" : "a lost connection";
+  if (is_cut_of_work(trial) && trial.days() > 0)
+    return fmt::format("was done, and {} cut short a scheduled job of {}", cause, look.cut_role());
+  if (trial.way() == Trial::HOLD_WORK) return "overlapped in their background work";
   if (is_cut_of_work(trial)) {
     const auto& answers = look.outcome().answer();
     return fmt::format("got {}, and {} cut short the work of {}",
@@ -56,7 +59,7 @@ std::string event_in_words(const Trial& trial, const Look& look) {
   if (is_cut(trial)) return fmt::format("was cut short by {}", cause);
   if (trial.way() == Trial::TWICE) return "was sent twice";
   if (trial.way() == Trial::OTHER_REPLICA) return "went to one replica, and the reads to another";
-  if (trial.way() == Trial::SCALED) return "was worked on by several replicas instead of one";
+  if (trial.way() == Trial::SCALED) return "met several replicas instead of one";
   return trial.tested_size() == 1 ? "was overtaken by background work" : "overlapped";
 }
 

@@ -12,9 +12,11 @@ inline constexpr const char* kOverlapCheck = "Overlap";
 inline constexpr const char* kCutShortCheck = "CutShort";
 inline constexpr const char* kOnceCheck = "Once";
 inline constexpr const char* kReplicasCheck = "Replicas";
+inline constexpr const char* kCrowdCheck = "Crowd";
 
 // The name of the check that judges the trial.
 inline std::string check_of(const Trial& trial) {
+  if (trial.way() == Trial::CROWD) return kCrowdCheck;
   if (trial.way() == Trial::TWICE) return kOnceCheck;
   if (trial.way() == Trial::OTHER_REPLICA || trial.way() == Trial::SCALED) return kReplicasCheck;
   return is_cut(trial) ? kCutShortCheck : kOverlapCheck;

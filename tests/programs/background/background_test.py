@@ -4,7 +4,7 @@ import json
 import pathlib
 
 from compose_harness import ComposeTest
-from harness import FOUND, INCOMPLETE, PASS, PYTHON, full, quick, slow
+from harness import FOUND, INCOMPLETE, PASS, PYTHON, full, quick, require_postgres, slow
 
 HUNT = "hunt compose.yaml --workers 1 --store none --no-shrink --fail-fast"
 KEY = "\nIdempotency-Key: first"
@@ -56,6 +56,20 @@ class Work(Orders):
         cuts = {service["role"]: service["cuts"] for service in self.search()["services"]}
         self.assertEqual(cuts, {"api": 2, "relay": 8, "worker": 8})
 
+    def test_two_workers_overlap(self):
+        # Workers that poll in step may also overlap without a hold.
+        for habit, event in ("staggered", "overlapped in their background work"), ("", ""):
+            self.compose(f"orders_twice {habit}", "counter", replicas={"counter": 2},
+                         accept="CutShort: *")
+            self.assertIn(f"two requests POST /orders {event}", self.one_line(FOUND, HUNT))
+
+    @full
+    def test_a_nightly_job_is_cut(self):
+        self.compose("ships_twice", "nightly")
+        self.assertRegex(self.one_line(FOUND, HUNT), "a scheduled job of nightly, nightly sent db")
+        self.compose("", "nightly")
+        self.assertEqual(self.search()["services"][-1], {"role": "nightly", "cuts": 6})
+
     @full
     def test_a_second_mail_can_be_accepted_and_a_lost_one_is_still_found(self):
         line = "again: mail_example POST /send"
@@ -96,3 +110,25 @@ class Replicas(Orders):
         self.assertRegex(self.one_line(FOUND, HUNT), "Replicas: .* orders = 0 instead of 1")
         self.compose("", replicas={"api": 2})
         self.assertEqual(self.search()["replica_trials"], 1)
+
+
+@slow
+class Crowds(Orders):
+    def test_a_pool_that_deadlocks_makes_no_progress(self):
+        self.compose("pool nested")
+        self.assertRegex(self.one_line(FOUND, HUNT), "Crowd: after 40 copies of POST /orders met")
+        self.compose("pool")
+        self.seedbed(PASS, HUNT)
+
+
+@full
+class Template(ComposeTest):
+    def test_the_outbox_has_its_bug_until_the_fix_of_its_readme(self):
+        require_postgres()
+        self.require_redis()
+        self.seedbed(PASS, "init --template outbox")
+        self.assertIn("relay never sent queue `LPUSH orders 1`", self.one_line(FOUND, HUNT))
+        lines = (self.folder / "relay.py").read_text().splitlines(keepends=True)
+        lines[-3:-1] = lines[-2], lines[-3]
+        (self.folder / "relay.py").write_text("".join(lines))
+        self.assertIn("again: mail_example POST /send", self.one_line(PASS, HUNT))

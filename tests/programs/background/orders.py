@@ -1,9 +1,10 @@
-"""orders.py api|relay|worker: orders with an outbox, in one Redis. BUG names its mistakes."""
+"""orders.py api|relay|worker|counter|nightly: an outbox in Redis, with the mistakes in BUG."""
 
 import json
 import os
 import socket
 import sys
+import threading
 import time
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from urllib.request import urlopen
@@ -14,6 +15,7 @@ ORDER = """if redis.call('SADD', 'keys', ARGV[1]) == 1 or ARGV[2] == 'again' the
 SHIP = """if redis.call('SADD', 'seen', ARGV[1]) == 1 or ARGV[2] == 'again' then
             redis.call('INCR', 'parcels') end"""
 cache = {}
+pool = threading.Semaphore(3)
 
 
 def redis(*words):
@@ -35,8 +37,19 @@ class Api(BaseHTTPRequestHandler):
     def do_POST(self):
         key = self.headers["Idempotency-Key"] or self.path
         redis("EVAL", ORDER, "0", key, "again" if "orders_twice" in BUG else "once")
+        if "pool" in BUG:
+            self.use_two_connections()
         cache.clear()
         self.reply(202, {})
+
+    def use_two_connections(self):
+        with pool, socket.create_connection(("db", 6379)) as link:
+            link.sendall(b"WATCH orders\r\n")
+            link.recv(99)
+            with pool if "nested" in BUG else threading.Lock():
+                redis("GET", "orders")
+            link.sendall(b"UNWATCH\r\n")
+            link.recv(99)
 
     def reply(self, status, body):
         self.send_response(status)
@@ -61,11 +74,27 @@ def worker():
         redis("LREM", "jobs", "-1", job)
 
 
+def counter():
+    if job := redis("RPOPLPUSH", "outbox", "done"):
+        parcels = int(redis("GET", "parcels") or 0)
+        redis("SET", "parcels", str(parcels + 1))
+        redis("LREM", "done", "0", job)
+
+
+def nightly():
+    time.sleep(86400 - (time.time() - 3 * 3600) % 86400)
+    if job := redis("LINDEX", "outbox", "-1"):
+        redis("EVAL", SHIP, "0", job, "again" if "ships_twice" in BUG else "once")
+        redis("LREM", "outbox", "0", job)
+
+
 if sys.argv[1] == "api":
     ThreadingHTTPServer(("", 8000), Api).serve_forever()
+if "staggered" in BUG:
+    time.sleep(int(socket.gethostbyname(socket.gethostname()).split(".")[-1]) * 0.4)
 while True:
     time.sleep(1)
     try:
-        {"relay": relay, "worker": worker}[sys.argv[1]]()
+        globals()[sys.argv[1]]()
     except OSError as error:
         print(error, flush=True)

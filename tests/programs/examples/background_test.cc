@@ -55,6 +55,16 @@ TEST(BackgroundWork, HasPointsInTheFirstTwoRoundsOfALoop) {
   EXPECT_EQ(work.points(), (std::vector<uint32_t>{1, 2, 4}));
 }
 
+TEST(BackgroundWork, TheCommitsOfDifferentStatementsAreNoLoop) {
+  const Exchanges commit = made_exchanges({{"COMMIT", "COMMIT"}});
+  Exchanges whole;
+  for (const char* const table : {"projects", "networks", "subnets"}) {
+    whole.MergeFrom(made_exchanges({{std::string("INSERT INTO ") + table, "INSERT 0 1"}}));
+    whole.MergeFrom(commit);
+  }
+  EXPECT_EQ(RequestWork(whole, commit).points().size(), 6U);
+}
+
 TEST(BackgroundWork, OnlyAValueInAPolledTableIsBookkeeping) {
   const RequestWork work(made_exchanges({{"UPDATE accounts", "UPDATE 1"}}), idle_polls());
   using Kind = Difference::Kind;

@@ -186,11 +186,12 @@ int create_project(const InitArguments& arguments, const Context& context) {
                                     : arguments.language);
   const fs::path folder = root / "nodes" / language;
   const std::string name = arguments.template_name.value_or("project");
-  if (arguments.template_name &&
-      ((name != "application" && name != "server" && name != "store" && !is_protocol) ||
-       !fs::is_directory(folder / name))) {
+  if (arguments.template_name && ((name != "application" && name != "outbox" && name != "server" &&
+                                   name != "store" && !is_protocol) ||
+                                  !fs::is_directory(folder / name))) {
     throw ConfigError(
-        "the templates are 'application' in Python, 'server' in Python, Go and Java, 'store' "
+        "the templates are 'application' and 'outbox' in Python, 'server' in Python, Go and Java, "
+        "'store' "
         "in Python, Go and Rust, 'protocol' in C++, and 'skill'; or a ready scenario, such as "
         "'servers/mongodb'");
   }
@@ -230,7 +231,8 @@ void add_init(CLI::App& app, const Context& context, Command* chosen) {
   verb.add_option("--lang", arguments->language, "cpp, go, java, javascript, python or rust")
       ->type_name("LANGUAGE");
   verb.add_option("--template", arguments->template_name,
-                  "application: a service with a database and a Compose file; server: a server "
+                  "application: a service with a database and a Compose file; outbox: one with a "
+                  "relay and a worker; server: a server "
                   "with its adapter; store: an embedded store with its adapter; protocol: a "
                   "protocol in C++ that runs inside the simulator; servers/NAME: the ready "
                   "scenarios of a real server; skill: only the "

@@ -24,6 +24,11 @@ constexpr uint32_t kTimeForRepairMs = 610'000;
 constexpr uint32_t kIdleTimeMs = 15'000;
 // A service that was killed starts again within a second, and may begin with a pause.
 constexpr uint32_t kTimeToResumeMs = 3'000;
+// A longer hold could outlast a worker's lease.
+constexpr uint32_t kMaxHoldOfWorkMs = 4'000;
+// More than the default size of the usual pools.
+constexpr uint32_t kCopiesInCrowd = 40;
+constexpr uint32_t kMeetingMs = 500;
 constexpr uint32_t kSkippedIds = 137;
 constexpr uint32_t kSlowReplyMs = 7;
 constexpr size_t kMaxWholeRequests = 3;
@@ -35,6 +40,14 @@ Allowed allowed_of(const Experiment::Order& order, const TrialResult& result) {
   for (Answer& answer : *allowed.mutable_outcome()->mutable_answer())
     answer.set_request(order.at(answer.request()));
   return allowed;
+}
+
+Exchange exchange_of(const Message& message) {
+  Exchange exchange;
+  exchange.set_role(message.role());
+  exchange.set_peer(message.peer());
+  exchange.set_message(message.text());
+  return exchange;
 }
 
 bool was_acknowledged(const TrialResult& result, uint32_t request) {
@@ -97,6 +110,15 @@ void Experiment::vary(const Order& order) {
   if (!learn_from(other, Start::kOtherSeed)) learn_from(serial_trial(order), Start::kOtherSeed);
 }
 
+// The work of two requests may overlap by chance, and its bug would then be masked.
+void Experiment::vary_each_alone() {
+  for (const uint32_t position : all_in_order()) {
+    if (std::ranges::count(varied_, Order{position}) > 0) continue;
+    learn_masks({position});
+    vary(varied_.emplace_back(Order{position}));
+  }
+}
+
 Experiment::Order Experiment::all_in_order() const {
   Order all(static_cast<size_t>(base_.tested_size()));
   std::iota(all.begin(), all.end(), 0);
@@ -107,6 +129,8 @@ Experiment::Order Experiment::all_in_order() const {
 const Exchanges& Experiment::idle_exchanges(uint32_t wait_ms) {
   Trial idle = serial_trial({});
   idle.clear_read();
+  idle.clear_days();
+  idle.clear_idle();
   idle.set_wait_ms(wait_ms);
   const Exchanges& whole = serial(all_in_order()).exchange();
   return whole.empty() ? whole : run(idle).exchange();
@@ -119,7 +143,11 @@ const RequestWork& Experiment::work() {
 }
 
 void Experiment::report(Judged judged) {
-  work().describe_in(judged.trial);
+  if (!has_point_in_work(judged.trial)) work().describe_in(judged.trial);
+  if (judged.trial.way() == Trial::DISCONNECT || judged.trial.way() == Trial::KILL) {
+    for (const Message& message : serial({0}).message())
+      *judged.trial.add_work() = exchange_of(message);
+  }
   const IdleKeys rare = idle_keys_of(idle_exchanges(judged.trial.wait_ms()));
   judged.trial.mutable_unreported()->Assign(rare.begin(), rare.end());
   state_.report(std::move(judged.trial), judged.differences);
@@ -137,7 +165,7 @@ bool Experiment::overlap() {
   if (all.size() == 1) return false;
   if (!whole.message().empty() && fails_at_any(trial, {0})) return true;
   trial.set_way(Trial::AT_ONCE);
-  if (fails(trial)) return true;
+  if (fails(trial) || overlap_work()) return true;
   trial.set_way(Trial::STALL);
   return whole.message().empty() && fails_at_any(trial, begin_stalls());
 }
@@ -162,6 +190,79 @@ bool Experiment::holds_until_polled(Trial trial, const std::vector<uint32_t>& po
     }
     return false;
   });
+}
+
+// While one worker, or one of its threads, is held in the work of A, another does that of B.
+bool Experiment::overlap_work() {
+  if (work().exchanges().empty()) return false;
+  // Replicas that poll in step overlap in the serial trials too.
+  if (compare_with_single_workers()) return true;
+  const RequestWork first(serial({0}).exchange(),
+                          idle_exchanges(std::max(base_.wait_ms(), kIdleTimeMs)));
+  Trial trial = base_;
+  trial.set_way(Trial::HOLD_WORK);
+  // The second request may pass a relay and then a worker.
+  trial.set_hold_ms(2 * serial({0}).longest_ms() + kExtraHoldMs +
+                    std::min(2 * first.polling_period_ms(), kMaxHoldOfWorkMs));
+  trial.set_wait_ms(wait_for_resumed_work());
+  first.describe_in(trial);
+  return fails_at_any(trial, first.points());
+}
+
+uint32_t Experiment::wait_for_resumed_work() const {
+  return std::max(base_.wait_ms(),
+                  std::min(2 * base_.wait_ms() + kTimeToResumeMs, state_.long_wait_ms()));
+}
+
+// Copies can exhaust a pool only if each takes a second connection to a peer while it holds one.
+bool Experiment::crowd() {
+  const auto& messages = serial({0}).message();
+  Trial trial = base_;
+  trial.set_way(Trial::CROWD);
+  trial.set_point(kCopiesInCrowd);
+  trial.set_hold_ms(kMeetingMs + 2 * serial({0}).longest_ms());
+  trial.clear_read();
+  trial.clear_wait_ms();
+  // It is still held if the request uses it again afterwards.
+  for (int i = 1; i < messages.size(); ++i) {
+    const Message& held = messages[i - 1];
+    const auto uses = [&](int begin, int end, const Message& one) {
+      return std::ranges::count(messages.begin() + begin, messages.begin() + end, one.connection(),
+                                &Message::connection) > 0;
+    };
+    if (held.peer() != messages[i].peer() || uses(0, i, messages[i]) ||
+        !uses(i, messages.size(), held))
+      continue;
+    if (state_.is_accepted(trial)) return false;
+    *trial.add_work() = exchange_of(held);
+    count(trial, serial({0}));
+    if (run(trial).outcome().answer().empty()) return false;
+    if (!state_.is_known(trial, {})) state_.report(trial, {});
+    return true;
+  }
+  return false;
+}
+
+std::optional<Trial> Experiment::with_scheduled_jobs() {
+  Trial day = base_;
+  day.clear_read();
+  const TrialResult& now = run(day);
+  if (!now.is_finished()) return std::nullopt;
+  day.set_days(1);
+  work().describe_in(day);
+  const TrialResult& later = run(day);
+  if (!later.is_finished()) {
+    state_.note_limit("Scheduled jobs were not tried, because a day did not pass: " +
+                      later.reason());
+    return std::nullopt;
+  }
+  *day.add_allowed() = allowed_of({0}, now);
+  if (std::ranges::none_of(later.exchange(), &Exchange::is_scheduled) ||
+      !mismatch_of(day, later.outcome(), state_.masks))
+    return std::nullopt;
+  day.clear_allowed();
+  day.set_days(2);  // the second makes up for a job that was cut short
+  return day;
 }
 
 // For a request that sends no message, since its service keeps its state in memory or in files.
@@ -217,12 +318,12 @@ bool Experiment::cut_work() {
   if (!serial({0}).is_finished() || work().exchanges().empty() || state_.is_accepted(trial))
     return false;
   trial.set_repeats(true);
-  trial.set_wait_ms(std::max(
-      base_.wait_ms(), std::min(2 * base_.wait_ms() + kTimeToResumeMs, state_.long_wait_ms())));
+  if (trial.days() == 0) trial.set_wait_ms(wait_for_resumed_work());
   work().describe_in(trial);
   for (const Trial::Way way : {Trial::DISCONNECT_WORK, Trial::KILL_WORK}) {
     trial.set_way(way);
-    if (fails_at_any(trial, work().points())) return true;
+    if (fails_at_any(trial, trial.days() > 0 ? work().scheduled_points() : work().points()))
+      return true;
   }
   for (const Exchange& exchange : work().exchanges()) {
     if (std::ranges::count(state_.summary.service(), exchange.role(), &ServiceCuts::role) > 0)
@@ -265,9 +366,10 @@ bool Experiment::read_other_replicas() {
 
 // Each replica may leave rows of its own, such as a heartbeat. They differ without the request too.
 bool Experiment::compare_with_single_workers() {
+  const Order all = all_in_order();
   Trial trial = base_;
   trial.set_way(Trial::SCALED);
-  if (!serial({0}).is_finished()) return false;
+  if (!serial(all).is_finished()) return false;
   std::set<std::string> scaled;
   for (const Exchange& exchange : work().exchanges()) {
     if (state_.replicas_of(exchange.role()) > 1) scaled.insert(exchange.role());
@@ -286,16 +388,15 @@ bool Experiment::compare_with_single_workers() {
         .value_or(Mismatch())
         .differences;
   };
-  count(trial, serial({0}));
-  if (differences_of({0}).empty()) return false;
-  learn_masks({0});
-  vary({0});
+  count(trial, serial(all));
+  if (differences_of(all).empty()) return false;
+  vary_each_alone();
   trial.set_wait_ms(std::max(trial.wait_ms(), state_.long_wait_ms()));
   const Masks usual = state_.masks;
   for (const Difference& own : differences_of({})) {
     if (own.is_in_rows) state_.masks.labels.insert(own.subject);
   }
-  const std::vector<Difference> differences = differences_of({0});
+  const std::vector<Difference> differences = differences_of(all);
   if (!differences.empty() && !state_.is_known(trial, differences)) report({trial, differences});
   state_.masks = usual;
   return !differences.empty();
@@ -340,11 +441,13 @@ bool Experiment::is_only_bookkeeping(const Judged& judged) {
 
 bool Experiment::fails(Trial trial) {
   const TrialResult& result = run(trial);
-  const bool has_point = trial.way() == Trial::HOLD || has_stall(trial) || is_cut(trial);
+  const bool has_point =
+      trial.way() == Trial::HOLD || has_point_in_work(trial) || has_stall(trial) || is_cut(trial);
   if (!result.is_finished() || (has_point && !result.has_struck())) return false;
   count(trial, result);
   std::optional<Judged> judged = judge(trial, state_.masks);
-  if (judged) learn_masks(judged->nearest.order);
+  const bool varies_alone = trial.way() == Trial::HOLD_WORK;
+  if (judged && !varies_alone) learn_masks(judged->nearest.order);
   if (!judged || !(judged = judge(trial, state_.masks))) return false;
   state_.note_use_of_patterns(judged->differences);
   // Each further step costs more, so it is taken only while the mismatch remains.
@@ -354,16 +457,20 @@ bool Experiment::fails(Trial trial) {
   };
   if (judge_anew() && !ends_trials() && state_.is_known(trial, judged->differences)) return false;
   // Work that was cut is often resumed only after a timeout, and waiting is cheaper than varying.
-  if (judged && is_cut_of_work(trial)) {
+  if (judged && is_cut_of_work(trial) && trial.days() == 0) {
     trial.set_wait_ms(std::max(trial.wait_ms(), state_.long_wait_ms()));
     if (!judge_anew() || is_only_bookkeeping(*judged)) return false;
   }
-  while (judged && std::ranges::count(varied_, judged->nearest.order) == 0) {
+  if (judged && varies_alone && !state_.is_known(trial, judged->differences)) {
+    vary_each_alone();
+    judge_anew();
+  }
+  while (judged && !varies_alone && std::ranges::count(varied_, judged->nearest.order) == 0) {
     if (state_.is_known(trial, judged->differences)) return ends_trials();
     vary(varied_.emplace_back(judged->nearest.order));
     judge_anew();
   }
-  trial.set_wait_ms(std::max(trial.wait_ms(), state_.long_wait_ms()));
+  if (trial.days() == 0) trial.set_wait_ms(std::max(trial.wait_ms(), state_.long_wait_ms()));
   if (!judged || !judge_anew() || is_only_bookkeeping(*judged) || is_repaired_later(*judged))
     return false;
   if (!state_.is_known(trial, judged->differences)) report(*judged);
@@ -373,7 +480,8 @@ bool Experiment::fails(Trial trial) {
 // One long trial is cheap beside all the serial trials that it would need to prove a mismatch.
 bool Experiment::is_repaired_later(Judged& judged) {
   Trial& trial = judged.trial;
-  if ((!is_cut(trial) && trial.way() != Trial::OTHER_REPLICA) || state_.examples().has_wait_ms())
+  if ((!is_cut(trial) && trial.way() != Trial::OTHER_REPLICA) || trial.days() > 0 ||
+      state_.examples().has_wait_ms())
     return false;
   Trial patient = trial;
   patient.clear_allowed();
@@ -414,12 +522,15 @@ std::vector<Experiment::Baseline> Experiment::baselines_for(const Trial& trial,
   const size_t sent = std::min<size_t>(result.outcome().answer_size(), most);
   for (size_t times = 1; times <= sent; ++times) all.push_back({Order(times, 0)});
   if (may_lack_first) all.push_back({});
+  if (trial.days() > 0 && is_cut(trial))
+    all.push_back({{0}, Trial::KILL_WORK});  // the job is skipped
   // A restart also takes what a service keeps in memory, such as its sessions.
   if (!trial.repeats() || result.restarted().empty()) return all;
   // A restart in the middle of the work could lose what the cut has lost.
   const Trial::Way after = is_cut_of_work(trial) ? Trial::RESTART_AFTER_WORK : Trial::RESTART_AFTER;
   for (const Baseline& whole : std::vector(all)) all.push_back({whole.order, after});
-  all.push_back({{0}, Trial::RESTART});
+  // A worker that was restarted first may not have resumed yet, which would look like lost work.
+  if (!is_cut_of_work(trial)) all.push_back({{0}, Trial::RESTART});
   return all;
 }
 
@@ -440,6 +551,10 @@ std::optional<Experiment::Judged> Experiment::judge(const Trial& trial, const Ma
     whole.set_wait_ms(trial.wait_ms());
     whole.set_way(baseline.way);
     if (baseline.way != Trial::IN_ORDER) *whole.mutable_restarted() = result.restarted();
+    if (baseline.way == Trial::KILL_WORK) {
+      whole.set_repeats(true);
+      *whole.mutable_work() = trial.work();
+    }
     const TrialResult& due = run(whole);
     // Without one of the serial outcomes, nothing can be said to fit none.
     if (!due.is_finished() || fits(baseline, allowed_of(baseline.order, due))) return std::nullopt;

@@ -35,9 +35,14 @@ class Experiment {
   bool overlap();
   bool cut();
   bool cut_work();  // the points are those of its background work
-  bool repeat();    // it must promise one effect
+  bool crowd();
+  bool repeat();  // it must promise one effect
   bool read_other_replicas();
   bool compare_with_single_workers();
+
+  // The same requests, followed by days that have a scheduled job with an effect. Nothing if a day
+  // has none.
+  std::optional<Trial> with_scheduled_jobs();
 
   // The control: true if the comparison objects when the first tested request is acknowledged, and
   // has no effect.
@@ -61,6 +66,8 @@ class Experiment {
   const RequestWork& work();
   void report(Judged judged);
   bool holds_until_polled(Trial trial, const std::vector<uint32_t>& points);
+  bool overlap_work();
+  uint32_t wait_for_resumed_work() const;
   void count(const Trial& trial, const TrialResult& result);
   bool is_only_bookkeeping(const Judged& judged);
   std::vector<uint32_t> begin_stalls();
@@ -71,6 +78,7 @@ class Experiment {
   std::optional<Judged> judge(const Trial& trial, const Masks& masks);
   std::vector<Baseline> baselines_for(const Trial& trial, const TrialResult& result) const;
   void vary(const Order& order);
+  void vary_each_alone();
 
   SearchState& state_;
   Trial base_;

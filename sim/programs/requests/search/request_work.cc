@@ -4,6 +4,7 @@
 #include <cctype>
 #include <map>
 
+#include "sim/core/hash.h"
 #include "sim/core/strings.h"
 
 namespace seedbed::examples {
@@ -36,11 +37,28 @@ RequestWork::RequestWork(const Exchanges& whole, const Exchanges& idle)
   }
 }
 
+// A COMMIT is another point after each statement.
+uint64_t RequestWork::form_at(int position) const {
+  const uint64_t form = form_of_message(work_[position]);
+  return work_[position].is_routine() && position > 0
+             ? mix(form, form_of_message(work_[position - 1]))
+             : form;
+}
+
 std::vector<uint32_t> RequestWork::points() const {
   std::vector<uint32_t> points;
   std::map<uint64_t, int> rounds;
   for (int i = 0; i < work_.size(); ++i) {
-    if (++rounds[form_of_message(work_[i])] <= 2) points.push_back(i + 1);
+    if (++rounds[form_at(i)] <= 2) points.push_back(i + 1);
+  }
+  return points;
+}
+
+std::vector<uint32_t> RequestWork::scheduled_points() const {
+  std::vector<uint32_t> points;
+  std::set<uint64_t> forms;
+  for (int i = 0; i < work_.size(); ++i) {
+    if (work_[i].is_scheduled() && forms.insert(form_at(i)).second) points.push_back(i + 1);
   }
   return points;
 }

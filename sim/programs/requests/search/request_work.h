@@ -22,6 +22,8 @@ class RequestWork {
   const Exchanges& exchanges() const { return work_; }
   // Positions in exchanges(), from 1. Of a loop, they have the first two rounds.
   std::vector<uint32_t> points() const;
+  // Those of scheduled jobs, each of whose messages counts once.
+  std::vector<uint32_t> scheduled_points() const;
   // The longest time for which a service that does this work has left its peers alone while idle.
   uint32_t polling_period_ms() const { return polling_period_ms_; }
   // True if the difference is another value in a table or a key that those services poll, such as a
@@ -31,6 +33,8 @@ class RequestWork {
   void describe_in(Trial& trial) const;
 
  private:
+  uint64_t form_at(int position) const;
+
   IdleKeys idle_;
   Exchanges work_;
   uint32_t polling_period_ms_ = 0;

@@ -86,7 +86,14 @@ Trial requests_of(const Trial& found) {
 // Tries the requests of `found` as it did, at all points. Returns true if they fail.
 bool fails_again(SearchState& state, const Trial& found) {
   if (found.way() == Trial::IN_ORDER) return !state.run(found).failed_check().empty();
-  Experiment experiment(state, requests_of(found));
+  Trial requests = requests_of(found);
+  if (found.days() > 0) {
+    const std::optional<Trial> days = Experiment(state, requests).with_scheduled_jobs();
+    if (!days) return false;
+    requests = *days;
+  }
+  Experiment experiment(state, requests);
+  if (found.way() == Trial::CROWD) return experiment.crowd();
   if (found.way() == Trial::TWICE)
     return state.promises_one_effect(found.tested(0)) && experiment.repeat();
   if (found.way() == Trial::OTHER_REPLICA) return experiment.read_other_replicas();

@@ -98,8 +98,8 @@ const TrialResult& SearchState::run(const Trial& trial, Start start) {
   const TrialResult& result = results_[key] = runner_of(start).run(trial);
   masks.labels.insert(result.generated_column().begin(), result.generated_column().end());
   // Another trial takes the place of a kill without a restart, and a variation only adds masks.
-  const bool is_optional =
-      (is_cut(trial) && !trial.repeats()) || trial.delay_ms() > 0 || start == Start::kOtherSeed;
+  const bool is_optional = (is_cut(trial) && !trial.repeats()) || trial.delay_ms() > 0 ||
+                           start == Start::kOtherSeed || trial.days() == 1;
   if (!is_optional) add_gaps_of(trial, result);
   for (const Probe& probe : result.probe())
     probes_[probe.name()] = std::max(probes_[probe.name()], probe.count());
@@ -134,8 +134,9 @@ void SearchState::add_gaps_of(const Trial& trial, const TrialResult& result) {
 
 void SearchState::note_other_checks(const Trial& trial, const TrialResult& result, Start start) {
   // A reproducer must be the same run, and a service that stays down cannot finish its work.
+  // The pauses of a day may make a service complain.
   const bool can_be_reported = start == (has_stall(trial) ? Start::kWithStalls : Start::kUsual) &&
-                               (!is_cut(trial) || trial.repeats());
+                               (!is_cut(trial) || trial.repeats()) && trial.days() == 0;
   if (can_be_reported && !result.failed_check().empty() &&
       failed_checks_.insert(result.failed_check()).second)
     report(trial, {});

@@ -86,6 +86,7 @@ class StepSearch {
     for (step_ = 0; step_ < visit_.steps.size(); ++step_) {
       if (!step().writes && footprint().peers.size() > 1) overlap_with_later_steps();
     }
+    try_scheduled_jobs();
     for (step_ = 0; step_ < visit_.steps.size(); ++step_) add_gap_of_control();
   }
 
@@ -143,13 +144,30 @@ class StepSearch {
     }
     keep_affected_reads(trial, {step_});
     if (footprint().peers.size() > 1) Experiment(state_, trial).overlap();
+    Experiment(state_, trial).crowd();
     if (!is_visible) return true;
     // A request that counts twice would fail its cuts for the same reason.
     if (!fails_when_repeated(trial)) Experiment(state_, trial).cut();
-    if (!Experiment(state_, trial).compare_with_single_workers())
-      Experiment(state_, trial).cut_work();
+    try_work(trial);
     Experiment(state_, trial).read_other_replicas();
     return true;
+  }
+
+  void try_work(const Trial& trial) {
+    Experiment alone(state_, trial);
+    if (!alone.compare_with_single_workers()) alone.cut_work();
+  }
+
+  // A job finds the data of all steps, so the last one that leaves some is enough.
+  void try_scheduled_jobs() {
+    for (step_ = visit_.steps.size(); step_-- > 0;) {
+      if (footprint().written.empty() || step().request.method() == "DELETE") continue;
+      state_.forget_results();
+      state_.work = "scheduled jobs";
+      Experiment alone(state_, trial_after(visit_.prefix_of(step_)));
+      if (const std::optional<Trial> days = alone.with_scheduled_jobs()) try_work(*days);
+      return;
+    }
   }
 
   bool fails_when_repeated(const Trial& trial) {
