@@ -73,7 +73,7 @@ Words joined(Words first, const Words& rest) {
 
 Words python_script(const char* name) { return {"python3", "-c", image_scripts().at(name)}; }
 
-// The host lacks the tools of the image, and those of RabbitMQ and Kafka cost seconds for each look.
+// The host lacks the image's tools, and those of RabbitMQ and Kafka cost seconds for each look.
 void check_health_by_port(Service& service, const std::string& port) {
   if (!service.health_test.empty())
     service.health_test = {"CMD", "bash", "-c", fmt::format(": </dev/tcp/$HOSTNAME/{}", port)};

@@ -10,8 +10,8 @@
 
 namespace seedbed::compose_file {
 
-// `image` is a repository, without Docker's registry. If the service starts such a server, does what
-// the image's entry point would do, and returns the program that the host needs. Throws ConfigError.
+// `image` is a repository, without Docker's registry. If the service starts such a server, does
+// what the image's entry point would do, and returns the program that the host needs.
 std::optional<std::string> stand_in_for_broker(RoleDraft& role, const std::string& image);
 
 // The command that prints the messages or documents of such a stand-in. Empty for other services.
