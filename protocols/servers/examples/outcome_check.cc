@@ -40,10 +40,10 @@ class RequestsCheck final : public Checker {
   }
 };
 
-class OutcomeCheck final : public Checker {
+// Collects the steps of a trial for the report, and judges the trial at its end.
+class TrialCheck : public Checker {
  public:
-  explicit OutcomeCheck(const examples::Examples& examples)
-      : Checker(examples::check_of(examples.trial())), examples_(examples) {}
+  using Checker::Checker;
 
   EventKinds interests() const override { return EventKinds(EventKind::kProbe); }
 
@@ -54,10 +54,27 @@ class OutcomeCheck final : public Checker {
     const auto* const look = payload_as<examples::Look>(event);
     if (look == nullptr) return;
     evaluated();
+    judge(event, *look);
+  }
+
+ protected:
+  virtual void judge(const TraceEvent& event, const examples::Look& look) = 0;
+  std::vector<Fact> take_steps() { return std::move(steps_); }
+
+ private:
+  std::vector<Fact> steps_;
+};
+
+class OutcomeCheck final : public TrialCheck {
+ public:
+  explicit OutcomeCheck(const examples::Examples& examples)
+      : TrialCheck(examples::check_of(examples.trial())), examples_(examples) {}
+
+  void judge(const TraceEvent& event, const examples::Look& look) override {
     const Trial& trial = examples_.trial();
     const examples::Masks masks{.labels = {trial.masked().begin(), trial.masked().end()},
                                 .patterns = {examples_.accept().begin(), examples_.accept().end()}};
-    const std::optional<examples::Mismatch> mismatch = mismatch_of(trial, look->outcome(), masks);
+    const std::optional<examples::Mismatch> mismatch = mismatch_of(trial, look.outcome(), masks);
     if (!mismatch) return;
     Contrast contrast{
         .expected = due_in_words(*mismatch),
@@ -65,33 +82,24 @@ class OutcomeCheck final : public Checker {
         .diagnosis = {.role = trial.tested(0).role(), .site = examples::subject_of(trial)}};
     for (const examples::Difference& one : mismatch->differences)
       contrast.topics.push_back(one.subject.substr(one.subject.rfind('.') + 1));
-    violate(event, message_about(trial, *look, *mismatch), std::move(steps_), std::move(contrast));
+    violate(event, message_about(trial, look, *mismatch), take_steps(), std::move(contrast));
   }
 
  private:
   const examples::Examples& examples_;
-  std::vector<Fact> steps_;
 };
 
-class CrowdCheck final : public Checker {
+class CrowdCheck final : public TrialCheck {
  public:
-  explicit CrowdCheck(const Trial& trial) : Checker(examples::kCrowdCheck), trial_(trial) {}
+  explicit CrowdCheck(const Trial& trial) : TrialCheck(examples::kCrowdCheck), trial_(trial) {}
 
-  EventKinds interests() const override { return EventKinds(EventKind::kProbe); }
-
-  void on_event(const TraceEvent& event) override {
-    const auto* const step = payload_as<examples::Step>(event);
-    if (step != nullptr && steps_.size() < kMaxToldSteps)
-      steps_.push_back(fact(event, step->text()));
-    const auto* const look = payload_as<examples::Look>(event);
-    if (look == nullptr) return;
-    evaluated();
-    if (look->standstill().empty()) return;
+  void judge(const TraceEvent& event, const examples::Look& look) override {
+    if (look.standstill().empty()) return;
     const std::string subject = examples::subject_of(trial_);
     conclude(CheckStatus::kLiveness,
              fmt::format("after {} copies of {} met at one point, {}", trial_.point(), subject,
-                         look->standstill()),
-             std::move(steps_), event.index,
+                         look.standstill()),
+             take_steps(), event.index,
              {.expected = "answers one after another. A request that takes a second connection "
                           "while it holds one can exhaust its pool",
               .keys = {examples::label_of(trial_)},
@@ -100,7 +108,6 @@ class CrowdCheck final : public Checker {
 
  private:
   const Trial& trial_;
-  std::vector<Fact> steps_;
 };
 
 CheckSpec check_of_outcomes(const char* name, const char* promise) {

@@ -1,4 +1,4 @@
-"""Programs of the host stand in for the images of brokers and of MongoDB."""
+"""Compose services with a broker or MongoDB run on the locally installed servers."""
 
 import json
 import os
