@@ -318,6 +318,7 @@ void validate_fields(const Scenario& scenario, const PlaceOfField& place_of) {
     check.fail("faults.during_setup", "faults.during_setup needs 'protocol: \"servers\"'");
   validate_rates(data, check);
   validate_version(data.start_version(), *scenario.protocol, check);
+  // A trial of scheduled jobs takes several days, and its reproducer states that limit.
   check.within("limits.progress_ms", data.limits().progress_ms(), 0, 4 * kDay);
   check.within("limits.min_progress_ms", data.limits().min_progress_ms(), 0, kDay);
   check.within("limits.finish_ms", data.limits().finish_ms(), 0, kDay);

@@ -100,7 +100,7 @@ void DatabaseReader::offer(programs::Machine& server) {
                   : make_sqlite_source(server, shared->files);
   if (source == nullptr) {
     reader->without_client_[shared->role] =
-        "its client is none of psql, mariadb, mysql, redis-cli and seedbed-rows";
+        "its client is none of psql, mariadb, mysql and redis-cli";
     return;
   }
   reader->servers_[node] = shared;

@@ -164,8 +164,7 @@ class ExampleClient final : public Process {
     });
   }
 
-  // Copies that only queue are answered one after another. A standstill ends with timeouts, the
-  // first of which is the only answer in the outcome.
+  // Copies that only queue are answered one after another. A standstill ends with timeouts.
   void send_crowd() {
     const std::optional<Request> request = examples::filled(trial().tested(0), variables_);
     if (!request) return;
@@ -187,7 +186,7 @@ class ExampleClient final : public Process {
         standstill_ =
             fmt::format("{} of them waited for {} s without any answer, and the first then got {}",
                         open.size(), gap / 1s, examples::status_in_words(reply.status()));
-        result().mutable_outcome()->add_answer()->set_status(reply.status());
+        result().set_has_standstill(true);
       }
       open.erase(answered);
     }

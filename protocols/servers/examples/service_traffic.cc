@@ -354,16 +354,18 @@ void ServiceTraffic::begin_test(const Trial& trial, Env& client) {
   has_tested_requests_ = is_first_request_ = true;
 }
 
-void ServiceTraffic::await_silence() {
-  const Time latest = scheduler_.now() + kMaxWaitForSilence;
-  for (Time end; (end = std::min(last_data_ + kSilence, latest)) > scheduler_.now();)
+void ServiceTraffic::await_rest_since(const Time& last, Rest rest) {
+  const Time latest = scheduler_.now() + rest.max_wait;
+  for (Time end; (end = std::min(last + rest.length, latest)) > scheduler_.now();)
     scheduler_.sleep(end - scheduler_.now());
 }
 
+void ServiceTraffic::await_silence() {
+  await_rest_since(last_data_, {.length = kSilence, .max_wait = kMaxWaitForSilence});
+}
+
 void ServiceTraffic::await_end_of_work() {
-  const Time latest = scheduler_.now() + kMaxWaitForWork;
-  for (Time end; (end = std::min(last_work_ + kRestAfterWork, latest)) > scheduler_.now();)
-    scheduler_.sleep(end - scheduler_.now());
+  await_rest_since(last_work_, {.length = kRestAfterWork, .max_wait = kMaxWaitForWork});
   await_silence();
 }
 

@@ -69,6 +69,13 @@ class ServiceTraffic final : public programs::SegmentGate {
   std::vector<examples::Record> accepted_outside() const;
 
  private:
+  struct Rest {
+    Duration length;
+    Duration max_wait;
+  };
+  // Blocks. `last` moves on meanwhile.
+  void await_rest_since(const Time& last, Rest rest);
+
   struct OpenMessage {
     std::optional<uint32_t> request;  // none: background work
     std::string text;

@@ -120,7 +120,7 @@ std::string complaint_about_program(const CommandOfRole& named, const programs::
   if (may_be_laid_out(*role, words.front())) return "";
   if (!role->container || !role->container->could_use_image) return complaint;
   // The `command` of an unknown image may be only the arguments of its entry point.
-  if (named.role->package().empty() && role->stands_in_for != "its build") {
+  if (named.role->package().empty() && role->stands_in_for != programs::kImageOfBuild) {
     return fmt::format(
         "the service needs its image ({}), which takes --images and Docker or Podman, since this "
         "host has no program `{}`. Otherwise name a program of the host in the service's "

@@ -50,20 +50,8 @@ BrokerStart broker_start_of(const Service& service, const std::string& image) {
   return {known->broker, std::move(options)};
 }
 
-// The word after the last of `names`, or after its "=".
-std::string broker_option(const Words& options, std::initializer_list<std::string> names,
-                          std::string value) {
-  for (size_t i = 0; i < options.size(); ++i) {
-    for (const std::string& name : names) {
-      if (options[i] == name && i + 1 < options.size()) value = options[i + 1];
-      if (options[i].starts_with(name + "=")) value = options[i].substr(name.size() + 1);
-    }
-  }
-  return value;
-}
-
 std::string monitoring_port(const Words& options) {
-  return broker_option(options, {"-m", "--http_port", "-http_port"}, "8222");
+  return value_of_option(options, {"-m", "--http_port", "-http_port"}, "8222");
 }
 
 Words joined(Words first, const Words& rest) {
@@ -100,13 +88,13 @@ std::optional<std::string> stand_in_for_broker(RoleDraft& role, const std::strin
       role.add("package", "nats-server", place);
       role.add("env", "PATH+=/usr/sbin", place);
       role.command = joined(joined({"nats-server"}, options), {"-m", monitoring_port(options)});
-      check_health_by_port(role.service, broker_option(options, {"-p", "--port"}, "4222"));
+      check_health_by_port(role.service, value_of_option(options, {"-p", "--port"}, "4222"));
       return "nats-server";
     case Broker::kMongoDb:
       role.add("package", "MongoDB (from conda-forge, or its makers), and python3-pymongo", place);
       role.add("setup", "mongod --version", place);
       role.command = joined(python_script("start_mongodb.py"), options);
-      check_health_by_port(role.service, broker_option(options, {"--port"}, "27017"));
+      check_health_by_port(role.service, value_of_option(options, {"--port"}, "27017"));
       return "mongod";
     case Broker::kKafka:
       role.add("package", "default-jre-headless, Kafka 4 (its jars on CLASSPATH), and kafka-python",
@@ -128,7 +116,7 @@ Words broker_client_of(const Service& service, const std::string& image) {
       return joined(python_script("read_nats.py"), {"seedbed-rows", monitoring_port(options)});
     case Broker::kMongoDb:
       return joined(python_script("read_mongodb.py"),
-                    {"seedbed-rows", broker_option(options, {"--port"}, "27017")});
+                    {"seedbed-rows", value_of_option(options, {"--port"}, "27017")});
     case Broker::kKafka: return joined(python_script("read_kafka.py"), {"seedbed-rows"});
     case Broker::kNone: break;
   }

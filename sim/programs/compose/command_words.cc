@@ -70,4 +70,15 @@ std::string command_line(const Words& words) {
   return without_placeholders(line);
 }
 
+std::string value_of_option(const Words& words, std::initializer_list<std::string> names,
+                            std::string value) {
+  for (size_t i = 0; i < words.size(); ++i) {
+    for (const std::string& name : names) {
+      if (words[i] == name && i + 1 < words.size()) value = words[i + 1];
+      if (words[i].starts_with(name + "=")) value = words[i].substr(name.size() + 1);
+    }
+  }
+  return value;
+}
+
 }  // namespace seedbed::compose_file

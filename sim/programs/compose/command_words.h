@@ -17,4 +17,8 @@ Words words_in(const Tree& command, Warnings& warnings);
 // The line from which a scenario gets exactly `words`.
 std::string command_line(const Words& words);
 
+// The word after the last of `names`, or after its "=". Without one, `value`.
+std::string value_of_option(const Words& words, std::initializer_list<std::string> names,
+                            std::string value = "");
+
 }  // namespace seedbed::compose_file

@@ -26,16 +26,6 @@ bool is_built_with_volume(const Service& service, const std::string& folder) {
          });
 }
 
-// The word after the last `name`, or the rest of a word that begins with `name` and "=".
-std::string value_of_server_option(const Words& words, const std::string& name) {
-  std::string value;
-  for (size_t i = 0; i < words.size(); ++i) {
-    if (words[i] == name && i + 1 < words.size()) value = words[i + 1];
-    if (words[i].starts_with(name + "=")) value = words[i].substr(name.size() + 1);
-  }
-  return value;
-}
-
 // The words of a shell's line, with their quotes and substitutions as they are written.
 Words raw_shell_words(std::string_view line) {
   Words words(1);
@@ -67,7 +57,7 @@ Words postgres_example_client(const Service& service) {
     return {};
   Words client = client_script("read_postgres.sh", "psql");
   for (const char* const name : {"-p", "--port", "port"}) {
-    if (const std::string port = value_of_server_option(command, name); !port.empty())
+    if (const std::string port = value_of_option(command, {name}); !port.empty())
       client.insert(client.end(), {"-p", port});
   }
   return client;
@@ -113,11 +103,10 @@ Words redis_example_client(const Service& service) {
   });
   Words client = client_script("read_redis.sh", "redis-cli");
   client.push_back(file == all.end() ? "" : *file);
-  client.push_back(value_of_server_option(of_shell, "--requirepass"));
-  if (const std::string password = value_of_server_option(words, "--requirepass");
-      !password.empty())
+  client.push_back(value_of_option(of_shell, {"--requirepass"}));
+  if (const std::string password = value_of_option(words, {"--requirepass"}); !password.empty())
     client.insert(client.end(), {"-a", password});
-  if (const std::string port = value_of_server_option(all, "--port");
+  if (const std::string port = value_of_option(all, {"--port"});
       !port.empty() && port.find_first_not_of("0123456789") == std::string::npos)
     client.insert(client.end(), {"-p", port});
   return client;

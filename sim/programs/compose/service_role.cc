@@ -19,6 +19,7 @@
 #include "sim/programs/compose/service_image.h"
 #include "sim/programs/compose/service_keys.h"
 #include "sim/programs/compose/stop_options.h"
+#include "sim/programs/plan/program_plan.h"
 
 namespace seedbed::compose_file {
 namespace {
@@ -199,7 +200,7 @@ std::optional<int64_t> add_role_of_host(const Service& service, const RoleContex
   Tree& options = scenario.entry("options");
   Tree& own = options.entry("service").append(service_options(service));
   merge(own, role.options);
-  own.set("stands_in_for", service.image.empty() ? "its build" : service.image);
+  own.set("stands_in_for", service.image.empty() ? programs::kImageOfBuild : service.image);
   add_stop_options(role, own);
   own.set("container", container_options(role, context.whole, warnings));
   if (!role.ignored_build_steps.empty())

@@ -100,6 +100,9 @@ struct ContainerPlan {
   bool has_ports = false;
 };
 
+// What a program stands in for if its service has `build` and no `image`. Reproducers hold this text.
+inline constexpr const char* kImageOfBuild = "its build";
+
 struct RolePlan {
   enum class Condition { kStarted, kReady, kCompleted };
   enum class Restart { kNo, kOnFailure, kAlways };
@@ -135,7 +138,7 @@ struct RolePlan {
   std::optional<ContainerPlan> container = {};
 
   // How its nodes differ from a container.
-  std::string stands_in_for = {};  // the name of an image
+  std::string stands_in_for = {};  // the name of an image, or kImageOfBuild
   std::map<std::string, std::string> shared_mounts =
       {};  // sources, by target (node/container/mount_watch.h)
   std::vector<std::string> host_sockets = {};

@@ -2,33 +2,28 @@
 //
 //   Experiment pair(state, trial);   // with `before`, `tested`, `read` and `wait_ms`
 //   if (pair.overlap()) ...          // the state has reported a finding
-//
-// Serial trials are run only when an outcome fits none of those so far. A mismatch counts only
-// after further serial trials have shown what differs anyway, and after background work has had its
-// time.
 #pragma once
 
 #include <cstdint>
 #include <optional>
 #include <vector>
 
-#include "sim/programs/requests/search/request_work.h"
-#include "sim/programs/requests/search/search_state.h"
+#include "sim/programs/requests/search/trial_judge.h"
 
 namespace seedbed::examples {
 
 // All functions block.
 class Experiment {
  public:
-  using Order = std::vector<uint32_t>;  // positions in Trial::tested
-
   // `state` must outlive this object.
-  Experiment(SearchState& state, Trial base);
+  Experiment(SearchState& state, Trial base)
+      : state_(state), judge_(state, std::move(base)), base_(judge_.base()) {}
+  Experiment(const Experiment&) = delete;
 
   // The tested requests one after another.
-  const TrialResult& serial(const Order& order) { return run(serial_trial(order)); }
+  const TrialResult& serial(const Order& order) { return judge_.serial(order); }
   // Masks what changes if the requests come a little later, and generate other ids.
-  void learn_masks(const Order& order);
+  void learn_masks(const Order& order) { judge_.learn_masks(order); }
 
   // These try all points of the first tested request. They end at a mismatch and return true. It is
   // reported, unless it repeats an earlier finding. See also SearchState::looks_past_rows.
@@ -49,43 +44,16 @@ class Experiment {
   bool notices_dropped_effect();
 
  private:
-  struct Baseline {
-    Order order;
-    Trial::Way way = Trial::IN_ORDER;
-  };
-  struct Judged {
-    Trial trial;  // with its allowed outcomes
-    std::vector<Difference> differences;
-    Baseline nearest;
-  };
-
-  Trial serial_trial(const Order& order) const;
-  const TrialResult& run(const Trial& trial) { return state_.run(trial, start_); }
-  Order all_in_order() const;
-  const Exchanges& idle_exchanges(uint32_t wait_ms);
-  const RequestWork& work();
-  void report(Judged judged);
   bool holds_until_polled(Trial trial, const std::vector<uint32_t>& points);
   bool overlap_work();
   uint32_t wait_for_resumed_work() const;
-  void count(const Trial& trial, const TrialResult& result);
-  bool is_only_bookkeeping(const Judged& judged);
   std::vector<uint32_t> begin_stalls();
   bool fails_at_any(Trial trial, const std::vector<uint32_t>& points);
-  bool is_repaired_later(Judged& judged);
-  bool fails(Trial trial);
   bool kill_leaves_all_or_nothing(Trial trial);
-  std::optional<Judged> judge(const Trial& trial, const Masks& masks);
-  std::vector<Baseline> baselines_for(const Trial& trial, const TrialResult& result) const;
-  void vary(const Order& order);
-  void vary_each_alone();
 
   SearchState& state_;
-  Trial base_;
-  Start start_ = Start::kUsual;
-  std::optional<RequestWork> work_;
-  std::vector<Order> varied_;
-  std::vector<Allowed> variations_;  // the outcomes of varied serial trials
+  TrialJudge judge_;
+  const Trial& base_;
 };
 
 }  // namespace seedbed::examples

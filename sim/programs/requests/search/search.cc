@@ -106,7 +106,7 @@ bool fails_again(SearchState& state, const Trial& found) {
 void note_refused_requests(SearchState& state, const Trial& found) {
   Experiment experiment(state, requests_of(found));
   for (uint32_t i = 0; i < static_cast<uint32_t>(found.tested_size()); ++i) {
-    const auto works_in = [&](const Experiment::Order& order) {
+    const auto works_in = [&](const Order& order) {
       const auto& answers = experiment.serial(order).outcome().answer();
       return answers.size() == std::ssize(order) && is_success(answers.rbegin()->status());
     };

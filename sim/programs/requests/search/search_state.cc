@@ -98,8 +98,8 @@ const TrialResult& SearchState::run(const Trial& trial, Start start) {
   const TrialResult& result = results_[key] = runner_of(start).run(trial);
   masks.labels.insert(result.generated_column().begin(), result.generated_column().end());
   // Another trial takes the place of a kill without a restart, and a variation only adds masks.
-  const bool is_optional = (is_cut(trial) && !trial.repeats()) || trial.delay_ms() > 0 ||
-                           start == Start::kOtherSeed || trial.days() == 1;
+  const bool is_optional =
+      (is_cut(trial) && !trial.repeats()) || trial.delay_ms() > 0 || start == Start::kOtherSeed;
   if (!is_optional) add_gaps_of(trial, result);
   for (const Probe& probe : result.probe())
     probes_[probe.name()] = std::max(probes_[probe.name()], probe.count());
@@ -123,7 +123,16 @@ void SearchState::add_gaps_of(const Trial& trial, const TrialResult& result) {
              .remedy = "Let that request ask for less, such as for one page"});
   }
   const bool has_passed = result.is_finished() && result.reason().empty();
-  if (has_passed || result.lacks_rows() || !result.failed_check().empty()) return;
+  if (has_passed || result.lacks_rows()) return;
+  // The pauses of a day may make a correct service complain, so a failed check is no finding.
+  if (trial.days() > 0) {
+    return add_gap({.kind = Gap::Kind::kUnjudgedTrial,
+                    .subject = "scheduled jobs",
+                    .cause = "the day in which scheduled jobs are tried came to no verdict: " +
+                             result.reason(),
+                    .remedy = "Remove that obstacle, or declare the gap if no job needs a test"});
+  }
+  if (!result.failed_check().empty()) return;
   const std::string requests = subject_of(trial);
   add_gap({.kind = Gap::Kind::kUnjudgedTrial,
            .subject = requests,
@@ -134,7 +143,6 @@ void SearchState::add_gaps_of(const Trial& trial, const TrialResult& result) {
 
 void SearchState::note_other_checks(const Trial& trial, const TrialResult& result, Start start) {
   // A reproducer must be the same run, and a service that stays down cannot finish its work.
-  // The pauses of a day may make a service complain.
   const bool can_be_reported = start == (has_stall(trial) ? Start::kWithStalls : Start::kUsual) &&
                                (!is_cut(trial) || trial.repeats()) && trial.days() == 0;
   if (can_be_reported && !result.failed_check().empty() &&
