@@ -129,13 +129,19 @@ ServiceTraffic::Fate ServiceTraffic::admit_message(Link& link, uint64_t connecti
   return is_due ? strike(link, {connection, true}) : Fate::kSent;
 }
 
-bool ServiceTraffic::has_form_in_trial(const Link& link, const std::string& message) const {
-  if (!awaited_form_) return false;
+examples::Exchange ServiceTraffic::exchange_on(const Link& link, const std::string& message,
+                                               const std::string& reply) const {
   examples::Exchange exchange;
   exchange.set_role(role_name(link.opener));
   exchange.set_peer(role_name(link.acceptor));
   exchange.set_message(message);
-  return examples::form_of_message(exchange) == *awaited_form_;
+  exchange.set_reply(reply);
+  return exchange;
+}
+
+bool ServiceTraffic::has_form_in_trial(const Link& link, const std::string& message) const {
+  return awaited_form_ &&
+         examples::form_of_message(exchange_on(link, message, "")) == *awaited_form_;
 }
 
 // What a queue pushes to a waiting worker is held until the request is answered. Otherwise no
@@ -212,7 +218,11 @@ ServiceTraffic::Fate ServiceTraffic::admit_reply(Env& sender, Link& link, uint64
   const std::string cause = !message.request ? role_name(link.opener)
                             : is_ambiguous   ? "A or B"
                                              : examples::letter_of(*message.request);
-  if (!is_push && (!requests_.empty() || scheduler_.now() < last_answer_ + kMaxWaitForSilence))
+  // A service that answers requests may poll too, and that is taken for a part of the request.
+  link.has_done_more_than_poll |=
+      !examples::is_idle(exchange_on(link, message.text, text), unreported_);
+  if (!is_push && link.has_done_more_than_poll &&
+      (!requests_.empty() || scheduler_.now() < last_answer_ + kMaxWaitForSilence))
     tell_step(sender, fmt::format("{}: {}  => {}", cause, message.text, text));
   if (message.request == 0 && note_point(link, connection, message.text))
     return strike(link, {connection, false});
@@ -230,12 +240,8 @@ bool ServiceTraffic::note_exchange(Env& sender, const Link& link, const OpenMess
   const auto last = last_exchange_.try_emplace(link.opener, scheduler_.now()).first;
   const Time previous = std::exchange(last->second, scheduler_.now());
   if (!trial_ || exchanges_.size() == kMaxExchanges) return false;
-  examples::Exchange exchange;
-  exchange.set_role(role_name(link.opener));
-  exchange.set_peer(role_name(link.acceptor));
+  examples::Exchange exchange = exchange_on(link, message.text, reply);
   exchange.set_node(static_cast<uint32_t>(link.opener));
-  exchange.set_message(message.text);
-  exchange.set_reply(reply);
   if (!message.text.empty() && message.begin > previous)
     exchange.set_pause_ms((message.begin - previous) / 1ms);
   exchange.set_is_scheduled(is_in_days_);

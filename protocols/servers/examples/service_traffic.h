@@ -94,6 +94,7 @@ class ServiceTraffic final : public programs::SegmentGate {
     Time last_reply{};
     uint64_t answered_executions = 0;  // see Decoder::executions()
     bool is_broken = false;
+    bool has_done_more_than_poll = false;  // since the tested requests began
   };
   struct OpenRequest {
     NodeId server{};
@@ -110,6 +111,8 @@ class ServiceTraffic final : public programs::SegmentGate {
   Fate admit_duplex(Env& sender, Link& link, Direction direction, const std::string& text);
   Fate delay_push(const Link& link, uint64_t connection);
   bool note_point(const Link& link, uint64_t connection, const std::string& text);
+  examples::Exchange exchange_on(const Link& link, const std::string& message,
+                                 const std::string& reply) const;
   bool has_form_in_trial(const Link& link, const std::string& message) const;
   bool note_exchange(Env& sender, const Link& link, const OpenMessage& message,
                      const std::string& reply);

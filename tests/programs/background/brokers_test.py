@@ -21,6 +21,11 @@ class UnknownImages(ComposeTest):
 
 @full
 class Brokers(ComposeTest):
+    def setUp(self):
+        super().setUp()
+        # Erlang needs the first, and Kafka the second.
+        self.variables |= {name: os.environ.get(name, "") for name in ("HOME", "CLASSPATH")}
+
     def compose(self, name, broker, *, bug="0", roles=("api", "worker")):
         self.copy(pathlib.Path(__file__).with_name("brokers.py"))
         self.write("a.http", "POST http://api:8000/orders\n\n###\nGET http://api:8000/parcels\n")
