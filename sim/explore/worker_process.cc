@@ -18,8 +18,8 @@ namespace {
 
 std::string make_worker_folder() {
   std::error_code error;
-  std::string path = std::filesystem::absolute(TemporaryRoot::path(error) / "seedbed-XXXXXX");
-  return error || mkdtemp(path.data()) == nullptr ? "" : path;
+  const std::filesystem::path root = TemporaryRoot::path(error);
+  return error ? "" : make_unique_folder(root, "seedbed");
 }
 
 // The worker's snapshots remove their own folders meanwhile, which can make remove_all() fail.

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include "sim/core/code_points.h"
+
 namespace seedbed {
 namespace {
 
@@ -16,18 +18,8 @@ size_t columns_of_character(std::string_view text, const Utf8Character& characte
 Utf8Character decode_utf8(std::string_view text) {
   const uint32_t lead = static_cast<unsigned char>(text.front());
   if (lead < 0x80) return {.code = lead, .valid = true};
-  const Utf8Character invalid{.code = lead};
-  const size_t size = lead >= 0xf0 ? 4 : lead >= 0xe0 ? 3 : 2;
-  if (lead < 0xc2 || lead > 0xf4 || text.size() < size) return invalid;
-  uint32_t code = lead & (0x7fu >> size);
-  for (size_t i = 1; i < size; ++i) {
-    const auto byte = static_cast<unsigned char>(text[i]);
-    if ((byte & 0xc0u) != 0x80u) return invalid;
-    code = code << 6u | (byte & 0x3fu);
-  }
-  const bool overlong = (size == 3 && code < 0x800) || (size == 4 && code < 0x10000);
-  const bool surrogate = code >= 0xd800 && code < 0xe000;
-  if (overlong || surrogate || code > 0x10ffff) return invalid;
+  const auto [code, size] = first_code_point(text);
+  if (size == 0) return {.code = lead};
   return {.code = code, .size = size, .valid = true};
 }
 

@@ -92,10 +92,7 @@ def connect(address: str, port: int, timeout: float,
 
 def text_of_header(value: str) -> str:
     """The library reads the bytes of a header as Latin-1, but most services mean UTF-8."""
-    try:
-        return value.encode("latin-1").decode()
-    except UnicodeError:
-        return value
+    return value.encode("latin-1").decode(errors="replace")
 
 
 class Reply:

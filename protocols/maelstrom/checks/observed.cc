@@ -8,6 +8,7 @@
 #include "protocols/maelstrom/host/dialect.h"
 #include "sim/check/payload.h"
 #include "sim/core/limits.h"
+#include "sim/core/utf8.h"
 #include "sim/history/operation.h"
 
 namespace seedbed::maelstrom {
@@ -20,12 +21,7 @@ std::string body_text(const Json& body) {
   constexpr size_t kLongest = 120;
   const std::string fields = fields_text(body);
   if (fields.empty()) return type_of(body);
-  size_t length = std::min(fields.size(), kLongest);
-  // Does not cut a UTF-8 sequence.
-  while (length < fields.size() && (static_cast<unsigned char>(fields[length]) & 0xc0) == 0x80)
-    --length;
-  return fmt::format("{} {}{}", type_of(body), fields.substr(0, length),
-                     fields.size() > kLongest ? ".." : "");
+  return type_of(body) + " " + cut_with_dots(fields, kLongest);
 }
 
 }  // namespace

@@ -9,6 +9,7 @@
 #include <string_view>
 
 #include "sim/core/check.h"
+#include "sim/core/codes.h"
 
 namespace seedbed::servers {
 namespace {
@@ -106,10 +107,7 @@ programs::Json value_of_sqlite_column(sqlite3_stmt* row, int column) {
       type == SQLITE_TEXT ? sqlite3_column_text(row, column)
                           : static_cast<const unsigned char*>(sqlite3_column_blob(row, column));
   const std::string bytes(begin, begin + sqlite3_column_bytes(row, column));
-  if (type == SQLITE_TEXT) return bytes;
-  std::string hex;
-  for (const unsigned char byte : bytes) hex += fmt::format("{:02x}", unsigned{byte});
-  return hex;
+  return type == SQLITE_TEXT ? bytes : to_hex(bytes);
 }
 
 }  // namespace

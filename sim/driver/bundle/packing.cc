@@ -3,9 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <fstream>
 #include <functional>
-#include <sstream>
 
 #include "sim/core/join.h"
 #include "sim/driver/files/bundles.h"
@@ -18,6 +16,7 @@
 #include "sim/explore/reproducer/replay/program_paths.h"
 #include "sim/explore/reproducer/replay/program_regression.h"
 #include "sim/os/image/bundle.h"
+#include "sim/os/process/host/file_bytes.h"
 #include "sim/os/process/host/project.h"
 #include "sim/os/secrets/gate.h"
 #include "sim/os/secrets/secrets.h"
@@ -110,7 +109,7 @@ std::string advice_on_variables(const PackedVariables& variables, const Scenario
   for (const auto& [path, use] : uses) {
     if (std::error_code ignored; use >= HostUse::kContent && lies_in(path, project) &&
                                  std::filesystem::is_regular_file(path, ignored))
-      own_text += (std::ostringstream() << std::ifstream(path).rdbuf()).str();
+      own_text += file_bytes(path).value_or("");
   }
   std::vector<std::string> names;
   for (const std::set<std::string>* set : {&variables.made_up, &variables.left_out})

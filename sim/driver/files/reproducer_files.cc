@@ -3,8 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <fstream>
-#include <sstream>
 
 #include "sim/core/check.h"
 #include "sim/driver/files/bundles.h"
@@ -13,6 +11,7 @@
 #include "sim/driver/load/scenario_files.h"
 #include "sim/explore/reproducer/same_failure.h"
 #include "sim/os/image/bundle_mark.h"
+#include "sim/os/process/host/file_bytes.h"
 #include "sim/os/secrets/secrets.h"
 
 namespace seedbed {
@@ -67,7 +66,7 @@ std::string place_for_reproducer(const std::filesystem::path& wanted,
   const auto is_free = [&](const std::string& path) {
     if (is_stream_path(path)) return path == wanted;
     if (!objection_to_replacing(path, OutputKind::kReproducer).empty()) return false;
-    const std::string stored = (std::ostringstream() << std::ifstream(path).rdbuf()).str();
+    const std::string stored = file_bytes(path).value_or("");
     return stored.empty() || is_superseded({.stored = plain_text(stored), .fresh = fresh});
   };
   std::filesystem::path path = wanted;

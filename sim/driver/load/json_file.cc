@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "sim/core/codes.h"
 #include "sim/driver/load/readers.h"
 #include "sim/history/formats/bad_input.h"
 #include "sim/history/formats/jepsen/edn_parser.h"
@@ -17,13 +18,9 @@ using compose_file::Tree;
 
 // The text that {"$hex": "00ff"} stands for. A string of JSON cannot hold bytes that are not UTF-8.
 Tree text_of_hex(const Tree& hex) {
-  const std::string& digits = hex.text();
-  if (digits.size() % 2 != 0 || digits.find_first_not_of("0123456789abcdefABCDEF") < digits.size())
-    hex.refuse("expected two hexadecimal digits for each byte");
-  std::string bytes;
-  for (size_t at = 0; at < digits.size(); at += 2)
-    bytes += static_cast<char>(std::stoi(digits.substr(at, 2), nullptr, 16));
-  return {bytes, hex.place};
+  const std::optional<std::string> bytes = from_hex(hex.text());
+  if (!bytes) hex.refuse("expected two hexadecimal digits for each byte");
+  return {*bytes, hex.place};
 }
 
 class JsonTreeReader {

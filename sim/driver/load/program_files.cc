@@ -14,6 +14,7 @@
 #include <sstream>
 
 #include "sim/core/check.h"
+#include "sim/core/codes.h"
 #include "sim/core/crash/last_words.h"
 #include "sim/core/hash.h"
 #include "sim/driver/load/named_images.h"
@@ -208,9 +209,7 @@ std::string digest_of_environment(const Scenario& scenario) {
   const boost::uuids::uuid digest =
       boost::uuids::name_generator_sha1(boost::uuids::uuid{})(text.data(), text.size());
   constexpr size_t kBytes = 8;
-  std::string hex;
-  for (size_t i = 0; i < kBytes; ++i) hex += fmt::format("{:02x}", digest.begin()[i]);
-  return hex;
+  return to_hex(digest).substr(0, 2 * kBytes);
 }
 
 }  // namespace seedbed

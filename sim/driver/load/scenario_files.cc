@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstring>
-#include <fstream>
 #include <iterator>
 #include <set>
 #include <system_error>
@@ -14,7 +13,7 @@
 #include "sim/core/join.h"
 #include "sim/core/strings.h"
 #include "sim/driver/load/files_read.h"
-#include "sim/history/formats/encoding.h"
+#include "sim/os/process/host/file_bytes.h"
 #include "sim/programs/compose/project.h"
 #include "sim/run/suggest.h"
 
@@ -150,23 +149,11 @@ bool has_scenario_suffix(std::string_view path) {
 }
 
 std::string read_file(const fs::path& path) {
-  std::error_code ignored;
-  std::ifstream file(path, std::ios::binary);
-  if (!file || fs::is_directory(path, ignored)) {
-    const int error = fs::is_directory(path, ignored) ? EISDIR : errno;
-    throw ConfigError(fmt::format("{}: cannot be read: {}", path.string(), std::strerror(error)));
-  }
+  std::optional<std::string> content = file_bytes(path);
+  if (!content)
+    throw ConfigError(fmt::format("{}: cannot be read: {}", path.string(), std::strerror(errno)));
   note_input(path);
-  std::string content{std::istreambuf_iterator<char>(file), std::istreambuf_iterator<char>()};
-  if (file.bad()) throw ConfigError(fmt::format("{}: cannot be read to its end", path.string()));
-  return content;
-}
-
-std::string plain_text(std::string_view bytes) {
-  const PlainInput plain({.files = {{.bytes = bytes}}});
-  std::string text(plain.input().files[0].bytes);
-  if (text.find('\n') == std::string::npos) std::replace(text.begin(), text.end(), '\r', '\n');
-  return text;
+  return std::move(*content);
 }
 
 }  // namespace seedbed

@@ -10,6 +10,8 @@
 #include <string_view>
 #include <vector>
 
+#include "sim/history/formats/plain_text.h"
+
 namespace seedbed {
 
 inline constexpr std::string_view kScenarioSuffix = ".textproto";
@@ -54,9 +56,5 @@ bool has_json_suffix(std::string_view path);
 
 // The whole file. Throws ConfigError if it cannot be read.
 std::string read_file(const std::filesystem::path& path);
-
-// Text as editors save it (with a byte-order mark, in UTF-16, with carriage returns for line ends),
-// converted to plain UTF-8.
-std::string plain_text(std::string_view bytes);
 
 }  // namespace seedbed

@@ -11,8 +11,6 @@
 #include <algorithm>
 #include <cerrno>
 #include <filesystem>
-#include <fstream>
-#include <iterator>
 #include <map>
 #include <utility>
 
@@ -20,6 +18,7 @@
 #include "sim/explore/campaign/file_system.h"
 #include "sim/explore/campaign/store_rows.h"
 #include "sim/explore/campaign/store_schema.h"
+#include "sim/os/process/host/file_bytes.h"
 
 namespace seedbed {
 namespace {
@@ -27,8 +26,7 @@ namespace {
 // Nobody's children stay behind as zombies where the first process does not bury them.
 bool is_alive(uint64_t pid) {
   if (kill(static_cast<pid_t>(pid), 0) != 0) return errno != ESRCH;
-  std::ifstream file(fmt::format("/proc/{}/stat", pid));
-  const std::string stat{std::istreambuf_iterator<char>(file), std::istreambuf_iterator<char>()};
+  const std::string stat = file_bytes(fmt::format("/proc/{}/stat", pid)).value_or("");
   return stat.find(") Z ") == std::string::npos;
 }
 

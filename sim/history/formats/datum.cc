@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "sim/core/check.h"
+#include "sim/core/utf8.h"
 #include "sim/history/formats/bad_input.h"
 #include "sim/history/formats/jepsen/edn_parser.h"
 
@@ -253,9 +254,7 @@ std::string shown(const Datum& datum) {
   std::string text;
   append_in_collection(datum, &text);
   if (text.size() <= kLongestShown) return text;
-  size_t end = kLongestShown;
-  while (end > 0 && (static_cast<unsigned char>(text[end]) & 0xc0) == 0x80) --end;
-  return text.substr(0, end) + "...";
+  return text.substr(0, start_of_character(text, kLongestShown)) + "...";
 }
 
 }  // namespace seedbed

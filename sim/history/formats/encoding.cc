@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "sim/core/code_points.h"
 #include "sim/history/formats/utf8.h"
 
 namespace seedbed {
@@ -10,18 +11,8 @@ namespace {
 enum class Encoding { kPlain, kMarked, kLittle16, kBig16 };
 
 constexpr std::string_view kMark = "\xef\xbb\xbf";
-constexpr size_t kEnough = 8;  // characters needed to detect UTF-16 without a byte-order mark
 
 bool begins_text(char c) { return (c >= 0x20 && c < 0x7f) || c == '\t' || c == '\r' || c == '\n'; }
-
-// Whether every second byte, from `zeros` on, is zero, and the others are ASCII text.
-bool alternates(std::string_view bytes, size_t zeros) {
-  if (bytes.size() < 2 * kEnough) return false;
-  for (size_t i = 0; i < 2 * kEnough; ++i) {
-    if (i % 2 == zeros ? bytes[i] != 0 : !begins_text(bytes[i])) return false;
-  }
-  return true;
-}
 
 // Binary data may resemble a byte-order mark, so a text character must follow the mark.
 Encoding encoding_of(std::string_view bytes) {
@@ -29,8 +20,8 @@ Encoding encoding_of(std::string_view bytes) {
     return bytes.starts_with(mark) && bytes.size() > character && begins_text(bytes[character]);
   };
   if (begins(kMark, kMark.size()) || bytes == kMark) return Encoding::kMarked;
-  if (begins("\xff\xfe", 2) || alternates(bytes, 1)) return Encoding::kLittle16;
-  if (begins("\xfe\xff", 3) || alternates(bytes, 0)) return Encoding::kBig16;
+  if (begins("\xff\xfe", 2)) return Encoding::kLittle16;
+  if (begins("\xfe\xff", 3)) return Encoding::kBig16;
   return Encoding::kPlain;
 }
 
@@ -43,14 +34,10 @@ std::string from_utf16(std::string_view bytes, bool little) {
   };
   std::string text;
   text.reserve(bytes.size() / 2);
-  for (size_t at = unit(0) == 0xfeff ? 2 : 0; at < bytes.size(); at += 2) {
-    uint32_t code = unit(at);
-    const uint32_t low = code >= 0xd800 && code < 0xdc00 ? unit(at + 2) : 0;
-    if (low >= 0xdc00 && low < 0xe000) {
-      code = 0x10000 + ((code - 0xd800) << 10) + (low - 0xdc00);
-      at += 2;
-    }
-    append_code_point(&text, code);
+  for (size_t at = 2; at < bytes.size(); at += 2) {
+    const uint32_t pair = code_of_pair(unit(at), unit(at + 2));
+    append_code_point(&text, pair != 0 ? pair : unit(at));
+    if (pair != 0) at += 2;
   }
   return text;
 }
@@ -62,7 +49,8 @@ std::string_view without_fence(std::string_view text) {
   const size_t begin = text.starts_with(kFence) ? text.find('\n') : std::string_view::npos;
   if (begin == std::string_view::npos) return text;
   const std::string_view rest = text.substr(begin, text.find_last_not_of(" \t\r\n") + 1 - begin);
-  return rest.ends_with("\n```") ? rest.substr(0, rest.size() - kFence.size()) : text;
+  const bool is_one_block = rest.ends_with("\n```") && rest.find("\n```") == rest.rfind("\n```");
+  return is_one_block ? rest.substr(0, rest.size() - kFence.size()) : text;
 }
 
 bool has_only_carriage_returns(std::string_view bytes) {

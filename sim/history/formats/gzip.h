@@ -20,4 +20,7 @@ bool is_gzip(std::string_view bytes);
 std::string gunzip(std::string_view bytes, std::string_view name,
                    uint64_t max_bytes = kMaxUnpackedBytes);
 
+// At most `max_bytes` of what `bytes` hold in the format of gzip or zlib, as far as they are sound.
+std::string inflated_start(std::string_view bytes, size_t max_bytes);
+
 }  // namespace seedbed

@@ -4,8 +4,6 @@
 #include <google/protobuf/io/coded_stream.h>
 #include <google/protobuf/wire_format_lite.h>
 
-#include <sstream>
-
 #include "sim/core/check.h"
 #include "sim/core/strings.h"
 #include "sim/os/image/bundle.pb.h"
@@ -13,6 +11,7 @@
 #include "sim/os/image/layer.h"
 #include "sim/os/image/manifest.h"
 #include "sim/os/image/store.h"
+#include "sim/os/process/host/file_bytes.h"
 #include "sim/os/process/variables.h"
 #include "sim/os/supervisor/file_tree.h"
 #include "sim/os/supervisor/root/loader.h"
@@ -66,9 +65,7 @@ wire::Index index_in(const std::vector<LayerEntry>& layer) {
       layer.empty() || !S_ISREG(layer.front().file.mode) ? "" : layer.front().file.content;
   if (!file.empty() && std::filesystem::file_size(file) > kMaxIndexBytes)
     throw ConfigError("its index exceeds 256 MiB");
-  std::ostringstream stream;
-  stream << std::ifstream(file, std::ios::binary).rdbuf();
-  const std::string bytes = std::move(stream).str();
+  const std::string bytes = file_bytes(file).value_or("");
   google::protobuf::io::CodedInputStream input(reinterpret_cast<const uint8_t*>(bytes.data()),
                                                static_cast<int>(bytes.size()));
   Allowance allowance;

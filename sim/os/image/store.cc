@@ -4,7 +4,6 @@
 
 #include <fstream>
 #include <optional>
-#include <sstream>
 #include <utility>
 
 #include "sim/core/check.h"
@@ -13,6 +12,7 @@
 #include "sim/os/image/layer.h"
 #include "sim/os/image/manifest.h"
 #include "sim/os/image/overlay.h"
+#include "sim/os/process/host/file_bytes.h"
 
 namespace seedbed::container {
 namespace {
@@ -29,11 +29,7 @@ std::string entry_of_image(const std::string& id) {
 }
 
 // Empty if the file is absent.
-std::string stored_text(const fs::path& file) {
-  std::ostringstream text;
-  text << std::ifstream(file, std::ios::binary).rdbuf();
-  return std::move(text).str();
-}
+std::string stored_text(const fs::path& file) { return file_bytes(file).value_or(""); }
 
 void store_text(const fs::path& file, const std::string& text) {
   std::ofstream stream(file, std::ios::binary);

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "sim/core/check.h"
+#include "sim/core/codes.h"
 
 namespace seedbed::container {
 namespace {
@@ -88,9 +89,7 @@ void Digest::add(std::string_view bytes) {
 std::string Digest::finish() {
   std::array<unsigned char, crypto_hash_sha256_BYTES> hash{};
   crypto_hash_sha256_final(&state_, hash.data());
-  std::string text(kAlgorithm);
-  for (const unsigned char byte : hash) text += fmt::format("{:02x}", byte);
-  return text;
+  return std::string(kAlgorithm) + to_hex(hash);
 }
 
 std::string digest_of(std::string_view bytes) {

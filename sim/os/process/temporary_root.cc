@@ -71,15 +71,21 @@ void replace_handlers(sighandler_t before, sighandler_t after) {
 }
 
 std::filesystem::path make_folder_in(const std::filesystem::path& parent) {
-  std::string path = parent / "seedbed-exec-XXXXXX";
-  if (mkdtemp(path.data()) != nullptr) return path;
+  if (std::filesystem::path path = make_unique_folder(parent, "seedbed-exec"); !path.empty())
+    return path;
   const int error = errno;
   if (shortage_behind(error) == Shortage::kSpace)
     throw HostExhausted(describe_shortage(Shortage::kSpace), Shortage::kSpace);
-  throw std::system_error(error, std::generic_category(), "cannot create " + path);
+  throw std::system_error(error, std::generic_category(),
+                          "cannot create a folder in " + parent.string());
 }
 
 }  // namespace
+
+std::filesystem::path make_unique_folder(const std::filesystem::path& parent, const char* name) {
+  std::string path = absolute(parent / name).string() + "-XXXXXX";
+  return mkdtemp(path.data()) == nullptr ? "" : path;
+}
 
 std::filesystem::path make_exec_folder() {
   return make_folder_in(std::filesystem::temp_directory_path());

@@ -26,6 +26,10 @@ class TemporaryRoot {
   static void remove() noexcept;
 };
 
+// Creates `parent`/`name`-XXXXXX, which only this user can read, and returns its absolute path.
+// Empty at an error, which `errno` names.
+std::filesystem::path make_unique_folder(const std::filesystem::path& parent, const char* name);
+
 // Creates a folder under TMPDIR that only this user can read. Throws std::system_error, or
 // HostExhausted on a full disk.
 std::filesystem::path make_exec_folder();

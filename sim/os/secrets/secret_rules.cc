@@ -251,11 +251,10 @@ bool is_secret_file(std::string_view path, std::string_view head) {
          has_private_key(head);
 }
 
-std::string percent_encoded(std::string_view text) {
+std::string percent_encoded(std::string_view text, std::string_view kept) {
   std::string encoded;
   for (const char c : text) {
-    const bool is_kept =
-        std::isalnum(static_cast<unsigned char>(c)) != 0 || has_any({&c, 1}, "-._~");
+    const bool is_kept = std::isalnum(static_cast<unsigned char>(c)) != 0 || has_any({&c, 1}, kept);
     encoded += is_kept ? std::string(1, c) : fmt::format("%{:02X}", static_cast<uint8_t>(c));
   }
   return encoded;

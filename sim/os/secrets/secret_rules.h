@@ -41,7 +41,8 @@ bool is_env_file(std::string_view name);
 // True for a file of variables such as .env, and for a private key. `head` is its beginning.
 bool is_secret_file(std::string_view path, std::string_view head);
 
-std::string percent_encoded(std::string_view text);
+// Letters, digits and the characters of `kept` stay.
+std::string percent_encoded(std::string_view text, std::string_view kept = "-._~");
 std::string percent_decoded(std::string_view text);
 
 }  // namespace seedbed

@@ -13,6 +13,7 @@
 #include <optional>
 #include <vector>
 
+#include "sim/core/codes.h"
 #include "sim/core/strings.h"
 #include "sim/os/secrets/secret_rules.h"
 #include "sim/os/secrets/short_secrets.h"
@@ -65,16 +66,8 @@ size_t pair_at(std::string_view text) {
 
 // The characters that depend on `secret` alone, if `offset` other bytes precede it.
 std::string base64_within(std::string_view secret, size_t offset) {
-  constexpr std::string_view kAlphabet =
-      "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-  std::string text;
-  for (size_t bit = (6 - offset * 8 % 6) % 6; bit + 6 <= secret.size() * 8; bit += 6) {
-    size_t value = 0;
-    for (size_t i = bit; i < bit + 6; ++i)
-      value = value << 1 | (static_cast<uint8_t>(secret[i / 8]) >> (7 - i % 8) & 1U);
-    text += kAlphabet[value];
-  }
-  return text;
+  const std::string whole = to_base64(std::string(offset, '\0').append(secret));
+  return whole.substr(0, (offset + secret.size()) * 8 / 6).erase(0, (offset * 8 + 5) / 6);
 }
 
 std::string with_escapes(std::string_view text, const std::map<char, std::string_view>& escapes) {

@@ -316,13 +316,13 @@ std::string FileTree::new_content() {
     std::error_code error;
     const SavedFiles* const saved = SavedFiles::active();
     const fs::path parent = saved != nullptr ? saved->folder() : TemporaryRoot::path(error);
-    std::string pattern = fs::absolute(parent / "seedbed-node-XXXXXX");
-    if (error || mkdtemp(pattern.data()) == nullptr) {
+    const fs::path made = error ? "" : make_unique_folder(parent, "seedbed-node");
+    if (made.empty()) {
       note_host_error(error ? error.value() : errno);
       note_shortage(Shortage::kTemporaryFolder);
       throw failure_after(host_shortage());
     }
-    folder_ = fs::canonical(pattern, error);  // as /proc/PID/maps names it
+    folder_ = fs::canonical(made, error);  // as /proc/PID/maps names it
   }
   std::string path = fmt::format("{}/{}", folder_, next_inode_);
   const int file = open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0700);

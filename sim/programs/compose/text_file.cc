@@ -3,10 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <fstream>
-#include <iterator>
 
-#include "sim/history/formats/encoding.h"
+#include "sim/history/formats/plain_text.h"
+#include "sim/os/process/host/file_bytes.h"
 
 namespace seedbed::compose_file {
 
@@ -19,15 +18,10 @@ std::string read_text_file(const std::filesystem::path& path, const Place& named
     named_at.refuse(fmt::format("{} cannot be read: {}", shown_path(path),
                                 error ? error.message() : "it is larger than 1 MiB"));
   }
-  std::ifstream stream(path, std::ios::binary);
-  if (!stream) named_at.refuse(fmt::format("{} cannot be opened", shown_path(path)));
-  const std::string bytes{std::istreambuf_iterator<char>(stream), {}};
-  budget.spend_bytes(std::max(bytes.size(), kMinCostOfFile), named_at);
-  const PlainInput plain({.files = {{.bytes = bytes}}});
-  std::string text(plain.input().files[0].bytes);
-  if (text.find('\n') == std::string::npos) std::ranges::replace(text, '\r', '\n');
-  std::erase(text, '\r');
-  return text;
+  const std::optional<std::string> bytes = file_bytes(path);
+  if (!bytes) named_at.refuse(fmt::format("{} cannot be opened", shown_path(path)));
+  budget.spend_bytes(std::max(bytes->size(), kMinCostOfFile), named_at);
+  return plain_text(*bytes, shown_path(path));
 }
 
 std::string shown_path(const std::filesystem::path& path) {

@@ -2,7 +2,6 @@
 #include "sim/programs/network/certificate_watch.h"
 
 #include <fmt/format.h>
-#include <sodium.h>
 
 #include <algorithm>
 #include <array>
@@ -10,6 +9,7 @@
 #include <filesystem>
 #include <fstream>
 
+#include "sim/core/codes.h"
 #include "sim/core/guard.h"
 #include "sim/os/process/host/host_view.h"
 #include "sim/programs/records/values.h"
@@ -75,13 +75,8 @@ std::optional<CertificateValidity> validity_of_certificate(std::string_view pem)
   const size_t begin = pem.find(kBegin);
   if (begin == std::string_view::npos) return std::nullopt;
   pem.remove_prefix(begin + kBegin.size());
-  pem = pem.substr(0, pem.find('-'));
-  std::string der(pem.size(), '\0');
-  size_t size = 0;
-  if (sodium_base642bin(reinterpret_cast<unsigned char*>(der.data()), der.size(), pem.data(),
-                        pem.size(), " \t\r\n", &size, nullptr, sodium_base64_VARIANT_ORIGINAL) != 0)
-    return std::nullopt;
-  std::string_view rest(der.data(), size);
+  const std::string der = from_base64(std::string(pem));
+  std::string_view rest = der;
   std::string_view certificate = take_der_value(rest);
   std::string_view fields = take_der_value(certificate);
   // The version, the serial number, the algorithm and the issuer come first.

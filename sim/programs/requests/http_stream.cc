@@ -1,14 +1,12 @@
 #include "sim/programs/requests/http_stream.h"
 
-#include <zlib.h>
-
 #include <algorithm>
-#include <array>
 #include <charconv>
 #include <optional>
 #include <string>
 
 #include "sim/core/strings.h"
+#include "sim/history/formats/gzip.h"
 #include "sim/programs/requests/files/headers.h"
 
 namespace seedbed::examples {
@@ -83,34 +81,12 @@ bool take_body(std::string_view& rest, const Headers& headers, size_t unstated_s
   return size && take_bytes(rest, *size, body);
 }
 
-// As much as can be decoded of `packed`. `window_bits` chooses the format, as for inflateInit2().
-std::optional<std::string> inflated(std::string packed, int window_bits) {
-  z_stream stream{};
-  if (inflateInit2(&stream, window_bits) != Z_OK) return std::nullopt;
-  stream.next_in = reinterpret_cast<Bytef*>(packed.data());
-  stream.avail_in = static_cast<uInt>(packed.size());
-  std::string plain;
-  int status = Z_OK;
-  while (status == Z_OK && plain.size() < kMaxInflatedBytes) {
-    std::array<char, 4096> block{};
-    stream.next_out = reinterpret_cast<Bytef*>(block.data());
-    stream.avail_out = block.size();
-    status = inflate(&stream, Z_NO_FLUSH);
-    plain.append(block.data(), block.size() - stream.avail_out);
-  }
-  inflateEnd(&stream);
-  return status == Z_DATA_ERROR ? std::nullopt : std::optional(std::move(plain));
-}
-
-// Some servers send `deflate` without the header of zlib.
 void decode_content(Reply& reply) {
-  constexpr int kZlibOrGzip = MAX_WBITS + 32;
   const std::string coding = ascii_lower(header_value(reply.header(), "content-encoding"));
   if (coding != "gzip" && coding != "x-gzip" && coding != "deflate") return;
-  std::optional<std::string> plain = inflated(reply.body(), kZlibOrGzip);
-  if (!plain && coding == "deflate") plain = inflated(reply.body(), -MAX_WBITS);
-  if (!plain) return;
-  reply.set_body(std::move(*plain));
+  std::string plain = inflated_start(reply.body(), kMaxInflatedBytes);
+  if (plain.empty()) return;
+  reply.set_body(std::move(plain));
   files::remove_headers(*reply.mutable_header(), "content-encoding content-length");
 }
 

@@ -1,5 +1,7 @@
 #include "sim/programs/requests/masks.h"
 
+#include <fnmatch.h>
+
 #include <algorithm>
 #include <map>
 
@@ -69,18 +71,9 @@ bool Masks::learn(const Outcome& one, const Outcome& other) {
 }
 
 bool matches_pattern(std::string_view text, std::string_view pattern) {
-  const size_t first = pattern.find('*');
-  if (first == std::string_view::npos) return text == pattern;
-  if (!text.starts_with(pattern.substr(0, first))) return false;
-  text.remove_prefix(first);
-  pattern.remove_prefix(first + 1);
-  for (size_t star = 0; (star = pattern.find('*')) != std::string_view::npos;) {
-    const size_t at = text.find(pattern.substr(0, star));
-    if (at == std::string_view::npos) return false;
-    text.remove_prefix(at + star);
-    pattern.remove_prefix(star + 1);
-  }
-  return text.ends_with(pattern);
+  std::string escaped;  // only * is a wildcard
+  for (const char c : pattern) escaped.append(c == '*' ? "" : "\\").push_back(c);
+  return fnmatch(escaped.c_str(), std::string(text).c_str(), 0) == 0;
 }
 
 std::string label_of(const Record& record, const Field& field) {

@@ -4,11 +4,9 @@
 #include <fmt/format.h>
 #include <re2/re2.h>
 
-#include <fstream>
-#include <sstream>
-
 #include "sim/core/check.h"
 #include "sim/core/strings.h"
+#include "sim/os/process/host/file_bytes.h"
 #include "sim/programs/runners/junit_calls.h"
 #include "sim/programs/runners/plugins.h"
 #include "sim/programs/runners/runner_table.h"
@@ -26,7 +24,7 @@ bool is_maven(const SuiteRequest& request) {
 // See "Settings Reference" and "Configuring Apache Maven". Only a plugin could ask Maven itself.
 BuildOutputs outputs_of_maven(const SuiteRequest& request) {
   const auto text_of_file = [](const std::filesystem::path& path) {
-    return (std::ostringstream() << std::ifstream(path).rdbuf()).str();
+    return file_bytes(path).value_or("");
   };
   CommandWords words =
       joined_words({split_words(fmt::format("{} {} {}", variable_of(request, "MAVEN_OPTS"),

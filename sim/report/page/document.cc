@@ -2,10 +2,10 @@
 
 #include <zlib.h>
 
-#include <algorithm>
 #include <cstdint>
 
 #include "sim/core/check.h"
+#include "sim/core/codes.h"
 
 namespace seedbed {
 namespace {
@@ -31,22 +31,6 @@ std::string gzipped(std::string text) {
   return packed;
 }
 
-// RFC 4648, section 4.
-std::string in_base64(std::string_view bytes) {
-  constexpr std::string_view kDigits =
-      "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-  std::string text;
-  for (size_t at = 0; at < bytes.size(); at += 3) {
-    const size_t count = std::min<size_t>(3, bytes.size() - at);
-    uint32_t group = 0;
-    for (size_t i = 0; i < 3; ++i) {
-      group = group << 8 | (i < count ? static_cast<uint8_t>(bytes[at + i]) : 0U);
-    }
-    for (size_t i = 0; i < 4; ++i) text += i <= count ? kDigits[group >> (18 - 6 * i) & 63] : '=';
-  }
-  return text;
-}
-
 }  // namespace
 
 std::string page_html(const PageJson& data) { return page_html(page_template(), data); }
@@ -57,7 +41,7 @@ std::string page_html(std::string_view bundle, const PageJson& data) {
   CHECK(place != std::string::npos);
   return html.replace(
       place, kDataPlaceholder.size(),
-      in_base64(gzipped(data.dump(-1, ' ', false, PageJson::error_handler_t::replace))));
+      to_base64(gzipped(data.dump(-1, ' ', false, PageJson::error_handler_t::replace))));
 }
 
 }  // namespace seedbed

@@ -3,12 +3,11 @@
 #include <fmt/format.h>
 
 #include <filesystem>
-#include <fstream>
-#include <iterator>
 #include <stdexcept>
 
 #include "sim/core/guard.h"
-#include "sim/history/formats/encoding.h"
+#include "sim/history/formats/plain_text.h"
+#include "sim/os/process/host/file_bytes.h"
 #include "sim/run/roles/program_roles.h"
 
 namespace seedbed {
@@ -24,13 +23,9 @@ std::string text_of_file(const run::Scenario& data, const run::Role& role,
     throw std::runtime_error(fmt::format("the template {}: {}", path.string(),
                                          error ? error.message() : "it is larger than 1 MiB"));
   }
-  std::ifstream stream(path, std::ios::binary);
-  if (!stream) throw std::runtime_error(fmt::format("{} cannot be read", path.string()));
-  const std::string bytes{std::istreambuf_iterator<char>(stream), {}};
-  const PlainInput plain({.files = {{.bytes = bytes}}});
-  std::string text(plain.input().files[0].bytes);
-  std::erase(text, '\r');
-  return text;
+  const std::optional<std::string> bytes = file_bytes(path);
+  if (!bytes) throw std::runtime_error(fmt::format("{} cannot be read", path.string()));
+  return plain_text(*bytes);
 }
 
 }  // namespace seedbed

@@ -264,10 +264,6 @@ TEST(Formats, AreReadBehindAMarkAndInUtf16) {
   }
   const History plain = history_of(sample("register.edn"));
   EXPECT_EQ(difference(history_of(sample("utf16.edn")), plain), std::nullopt);
-  std::string bare = sample("utf16.edn").files[0].substr(2);
-  const HistoryReading reading = read_text("jepsen-edn", bare);
-  ASSERT_TRUE(reading.history);
-  EXPECT_EQ(difference(*reading.history, plain), std::nullopt) << "without a mark";
 }
 
 TEST(Formats, DoNotMindLineEndsBlanksAndCapitals) {

@@ -38,17 +38,15 @@ TEST(HttpStream, ATruncatedStreamHasItsCompleteRequests) {
   EXPECT_FALSE(requests[1].has_recorded());
 }
 
-TEST(HttpStream, DecodesAReplyWithOrWithoutTheHeaderOfZlib) {
+TEST(HttpStream, DecodesACompressedReply) {
   const std::vector<Bytef> plain(10'000, 'a');
   std::vector<Bytef> buffer(200);
   uLongf size = buffer.size();
   ASSERT_EQ(compress(buffer.data(), &size, plain.data(), plain.size()), Z_OK);
   const std::string packed(buffer.data(), buffer.data() + size);
-  for (const std::string& body : {packed, packed.substr(2, size - 6)}) {
-    const std::string reply = "HTTP/1.1 200 OK\r\nContent-Encoding: deflate\r\n\r\n" + body;
-    EXPECT_EQ(requests_in({"GET / HTTP/1.1\r\n\r\n", reply}).at(0).recorded().body(),
-              std::string(plain.size(), 'a'));
-  }
+  const std::string reply = "HTTP/1.1 200 OK\r\nContent-Encoding: deflate\r\n\r\n" + packed;
+  EXPECT_EQ(requests_in({"GET / HTTP/1.1\r\n\r\n", reply}).at(0).recorded().body(),
+            std::string(plain.size(), 'a'));
 }
 
 TEST(HttpStreamFuzz, NoMutationAddsARequest) {

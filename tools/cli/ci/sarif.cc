@@ -2,13 +2,13 @@
 
 #include <fmt/format.h>
 
-#include <cctype>
 #include <set>
 #include <string_view>
 #include <utility>
 
 #include "sim/core/hash.h"
 #include "sim/history/formats/utf8.h"
+#include "sim/os/secrets/secret_rules.h"
 #include "tools/cli/ci/paths.h"
 #include "tools/cli/common/json.h"
 
@@ -29,16 +29,7 @@ Json sarif_message(std::string_view text) {
 }
 
 std::string sarif_uri(std::string_view path) {
-  std::string uri = path.starts_with('/') ? "file://" : "";
-  for (const char c : path) {
-    const auto byte = static_cast<unsigned char>(c);
-    if (std::isalnum(byte) != 0 || std::string_view("/-._~").find(c) != std::string_view::npos) {
-      uri += c;
-    } else {
-      uri += fmt::format("%{:02X}", byte);
-    }
-  }
-  return uri;
+  return (path.starts_with('/') ? "file://" : "") + percent_encoded(path, "/-._~");
 }
 
 Json sarif_rule(const Alert& alert, const Program& program) {

@@ -153,8 +153,10 @@ const Format& format_of(const HistoryFile& file, const std::optional<std::string
                     "that can be told; --format says which",
                     file.name()));
   }
-  throw ConfigError(fmt::format("{}: not a trace, and a history of none of these formats: {}",
-                                file.name(), join_with(names, ", ")));
+  throw ConfigError(
+      fmt::format("{}: not a trace, and a history of none of these formats: {}{}", file.name(),
+                  join_with(names, ", "),
+                  file.bytes().find('\0') > 1 ? "" : ". UTF-16 needs a byte-order mark"));
 }
 
 History history_of_trace(const HistoryFile& file) {

@@ -10,6 +10,7 @@
 
 #include "sim/core/join.h"
 #include "sim/driver/files/output_file.h"
+#include "sim/os/process/temporary_root.h"
 #include "sim/run/suggest.h"
 #include "sim/run/text_error.h"
 #include "tools/cli/common/selection.h"
@@ -182,16 +183,7 @@ std::string name_of_folder(const fs::path& folder) {
       .filename();
 }
 
-std::string clean_text(std::string text, const fs::path& path) {
-  if (text.find('\0') != std::string::npos)
-    throw ConfigError(path.string() + ": is UTF-16, or no text: save it as UTF-8");
-  if (text.starts_with("\xEF\xBB\xBF")) text.erase(0, 3);
-  if (text.find('\n') == std::string::npos) std::replace(text.begin(), text.end(), '\r', '\n');
-  std::erase(text, '\r');
-  return text;
-}
-
-std::string read_text(const fs::path& path) { return clean_text(read_file(path), path); }
+std::string read_text(const fs::path& path) { return plain_text(read_file(path), path.native()); }
 
 void read_message(const fs::path& path, google::protobuf::Message* message) {
   FirstError error(path.native());
@@ -212,16 +204,8 @@ void write_message(const fs::path& path, const google::protobuf::Message& messag
   write_text(path, text);
 }
 
-ScratchFolder::ScratchFolder() {
-  std::string name = fs::absolute(fs::temp_directory_path()) / "seedbed-XXXXXX";
-  if (mkdtemp(name.data()) == nullptr)
-    throw std::system_error(errno, std::generic_category(), name);
-  path_ = name;
-}
+ScratchFolder::ScratchFolder() : path_(fs::absolute(make_exec_folder())) {}
 
-ScratchFolder::~ScratchFolder() {
-  std::error_code ignored;
-  fs::remove_all(path_, ignored);
-}
+ScratchFolder::~ScratchFolder() { remove_tree(path_); }
 
 }  // namespace seedbed::learn

@@ -97,9 +97,7 @@ std::filesystem::path scenario_file(const std::string& part);
 // The last component of a path, also of "." and of "name/".
 std::string name_of_folder(const std::filesystem::path& folder);
 
-// Returns `text` without its byte order mark and carriage returns. `path` is for messages.
-std::string clean_text(std::string text, const std::filesystem::path& path);
-// Returns the clean_text() of a file.
+// As UTF-8 with LF. Throws ConfigError.
 std::string read_text(const std::filesystem::path& path);
 void read_message(const std::filesystem::path& path, google::protobuf::Message* message);
 void write_text(const std::filesystem::path& path, std::string_view text);

@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "sim/core/strings.h"
-#include "sim/history/formats/encoding.h"
+#include "sim/history/formats/plain_text.h"
 #include "sim/history/printable.h"
 #include "tools/cli/common/selection.h"
 #include "tools/cli/learn/marking.h"
@@ -74,15 +74,11 @@ int write_questions(const Course& course, const Attempt& attempt) {
 }
 
 std::map<std::string, std::string> read_answers(const std::filesystem::path& file) {
-  std::string text = read_file(file);
+  const std::string text = read_file(file);
   if (text.starts_with("{\\rtf") || text.starts_with("PK\3\4"))
     throw ConfigError(file.string() + ": is a word processor's document: save it as plain text");
-  if (text.find('\0') != std::string::npos) {
-    const PlainInput decoded({.name = file, .files = {{.name = file, .bytes = text}}});
-    text = std::string(decoded.input().files.front().bytes);
-  }
   std::map<std::string, std::string> answers;
-  for (const std::string& line : split(clean_text(text, file), '\n')) {
+  for (const std::string& line : split(plain_text(text, file.native()), '\n')) {
     const std::string plain = without_typography(line);
     const size_t colon = plain.find_first_of(":=#");
     if (colon == std::string::npos || plain[colon] == '#') continue;

@@ -7,6 +7,7 @@
 #include <cstring>
 
 #include "sim/core/check.h"
+#include "sim/os/process/temporary_root.h"
 #include "sim/real/address.h"
 #include "sim/run/plan/nodes.h"
 
@@ -18,12 +19,12 @@ DataDirectory::DataDirectory(const std::optional<std::string>& named) : is_tempo
     path_ = *named;
     return;
   }
-  std::string pattern = std::filesystem::temp_directory_path() / "seedbed-servers-XXXXXX";
-  if (mkdtemp(pattern.data()) == nullptr) {
+  const std::filesystem::path parent = std::filesystem::temp_directory_path();
+  path_ = make_unique_folder(parent, "seedbed-servers");
+  if (path_.empty()) {
     throw ConfigError(
-        fmt::format("{}: {}; name a directory with --data", pattern, std::strerror(errno)));
+        fmt::format("{}: {}; name a directory with --data", parent.string(), std::strerror(errno)));
   }
-  path_ = pattern;
 }
 
 DataDirectory::~DataDirectory() {

@@ -8,6 +8,7 @@
 #include <charconv>
 
 #include "sim/core/check.h"
+#include "sim/core/code_points.h"
 #include "sim/history/formats/bad_input.h"
 #include "sim/history/formats/utf8.h"
 #include "sim/history/formats/whole_number.h"
@@ -313,7 +314,7 @@ void EdnParser::read_escape(std::string* bytes) {
     offset_ += 2;
     const uint32_t low = read_hex4();
     if (low >= 0xdc00 && low < 0xe000) {
-      code = 0x10000 + ((code - 0xd800) << 10) + (low - 0xdc00);
+      code = code_of_pair(code, low);
     } else {
       append_code_point(bytes, code);
       code = low;

@@ -3,6 +3,8 @@
 #include <bit>
 #include <charconv>
 
+#include "sim/core/code_points.h"
+#include "sim/core/codes.h"
 #include "sim/history/formats/utf8.h"
 
 namespace seedbed {
@@ -101,7 +103,7 @@ std::string from_cesu8(std::string_view bytes) {
     const uint32_t high = half_at(i, 0xd800);
     const uint32_t low = high != 0 ? half_at(i + 3, 0xdc00) : 0;
     if (low != 0) {
-      append_code_point(&text, 0x10000 + ((high - 0xd800) << 10) + (low - 0xdc00));
+      append_code_point(&text, code_of_pair(high, low));
       i += 6;
     } else {
       text += bytes[i++];
@@ -213,9 +215,7 @@ void FressianReader::read_string(Form* form, uint8_t code, uint64_t at) {
 }
 
 void FressianReader::read_bytes(Form* form, uint8_t code, uint64_t at) {
-  std::string text = "0x";
-  for (const char c : take_bytes(code)) text += fmt::format("{:02x}", static_cast<uint8_t>(c));
-  form->add_text(DatumKind::kString, text, at);
+  form->add_text(DatumKind::kString, "0x" + to_hex(take_bytes(code)), at);
 }
 
 std::string FressianReader::take_bytes(uint8_t code) {
@@ -243,9 +243,7 @@ void FressianReader::read_big_integer(Form* form, uint64_t at, int depth) {
   }
   const std::string bytes = take_bytes(code);
   if (bytes.size() > kLongestNumber) {
-    std::string text = "0x";
-    for (const char c : bytes) text += fmt::format("{:02x}", static_cast<uint8_t>(c));
-    form->add_text(DatumKind::kNumber, text, at);
+    form->add_text(DatumKind::kNumber, "0x" + to_hex(bytes), at);
     return;
   }
   const std::string text = decimal_text(bytes);

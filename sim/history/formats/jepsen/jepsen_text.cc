@@ -53,6 +53,9 @@ size_t behind_logger(std::string_view line) {
     size_t at = name + logger.size();
     if (line.substr(at).starts_with(" -")) ++at;
     if (line.substr(at).starts_with(':') || line.substr(at).starts_with('-')) ++at;
+    // Some tests log a time in brackets before the process.
+    const size_t stamp = line.find_first_not_of(" \t[0123456789", at);
+    if (stamp != std::string_view::npos && line[stamp] == ']') at = stamp + 1;
     const size_t columns = std::min(line.find_first_not_of(kBlanks, at), line.size());
     if (columns > at && is_operation(line.substr(columns))) return columns;
   }

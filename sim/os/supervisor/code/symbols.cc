@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/core/utf8.h"
 #include "sim/os/supervisor/code/binary.h"
 #include "sim/os/supervisor/code/demangle.h"
 #include "sim/os/supervisor/code/known_names.h"
@@ -70,9 +71,7 @@ bool SourcePlace::is_in_system_library() const {
 std::string SourcePlace::text() const {
   constexpr size_t kMaxNameBytes = 120;
   if (binary.empty()) return "generated code";
-  size_t length = std::min(function.size(), kMaxNameBytes);
-  while ((function[length] & 0xc0) == 0x80) ++length;  // the rest of a character in UTF-8
-  std::string source = function.substr(0, length);
+  std::string source = function.substr(0, start_of_character(function, kMaxNameBytes));
   if (!file.empty()) {
     if (!source.empty()) source += " at ";
     source += code::without_folder(file);

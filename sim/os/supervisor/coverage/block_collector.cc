@@ -5,12 +5,11 @@
 #include <algorithm>
 #include <cerrno>
 #include <filesystem>
-#include <fstream>
-#include <sstream>
 #include <system_error>
 #include <utility>
 
 #include "sim/core/guard.h"
+#include "sim/os/process/host/file_bytes.h"
 #include "sim/os/supervisor/code/code_table.h"
 #include "sim/os/supervisor/code/runtime_files.h"
 
@@ -28,12 +27,6 @@ constexpr char kContentRecord = 'C';
 constexpr char kFlagsRecord = 'F';
 
 std::string empty_record() { return {}; }
-
-std::string content_of_binary(const std::string& host_path) {
-  std::ostringstream content;
-  content << std::ifstream(host_path, std::ios::binary).rdbuf();
-  return std::move(content).str();
-}
 
 std::span<bool> as_block_flags(std::span<char> bytes) {
   return {reinterpret_cast<bool*>(bytes.data()), bytes.size()};
@@ -63,7 +56,8 @@ std::span<bool> BlockCollector::reached_sites(const std::string& path,
     const std::string& hash = table->hash;
     // A node's private file disappears with its run.
     if (std::error_code ignored; !std::filesystem::equivalent(path, host_path, ignored))
-      records_.find_or_add(kContentRecord + hash, [&] { return content_of_binary(host_path); });
+      records_.find_or_add(kContentRecord + hash,
+                           [&] { return file_bytes(host_path).value_or(""); });
     records_.find_or_add(kPathRecord + hash, [&] { return path; });
     return as_block_flags(records_.find_or_add(
         kFlagsRecord + hash, [&] { return std::string(table->sites.size(), '\0'); }));

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "sim/core/code_points.h"
 #include "sim/os/supervisor/frames/python_frames.h"
 #include "sim/os/supervisor/trace/code_mappings.h"
 
@@ -70,12 +71,6 @@ int line_in_table_of_locations(std::string_view table, int64_t line, int64_t off
   return 0;
 }
 
-void append_as_utf8(std::string& text, uint32_t character) {
-  const int more = (character >= 0x80) + (character >= 0x800) + (character >= 0x10000);
-  text += static_cast<char>(more == 0 ? character : 0xff80 >> more | character >> 6 * more);
-  for (int i = more; i-- > 0;) text += static_cast<char>(0x80 | (character >> 6 * i & 0x3f));
-}
-
 }  // namespace
 
 int python_minor_version(const ProcessMemory& memory, const Frame& python) {
@@ -132,8 +127,7 @@ std::string PythonReader::string(Address object) const {
   for (size_t at = 0; at < units.size(); at += width) {
     const auto character = code::value_at<uint32_t>(units.substr(at, width).append(3, '\0'));
     // A surrogate stands for a byte of a file's name that is not UTF-8.
-    const bool is_valid = character < 0xd800 || (character > 0xdfff && character < 0x110000);
-    append_as_utf8(text, is_valid && character >= ' ' ? character : '?');
+    if (character < ' ' || !append_utf8(text, character)) text += '?';
   }
   return text;
 }

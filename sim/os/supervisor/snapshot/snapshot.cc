@@ -129,9 +129,9 @@ void work_as_janitor(const SnapshotLink& link, const std::function<void(SavedFil
   setpgid(0, 0);  // this process cleans up, so it must survive a signal to the caller's group
   adopt_orphans();
   std::error_code error;
-  std::string folder = canonical(TemporaryRoot::path(error), error) / "seedbed-snapshot-XXXXXX";
-  if (error || mkdtemp(folder.data()) == nullptr)
-    throw std::runtime_error("no temporary folder can be created (set TMPDIR)");
+  const std::filesystem::path root = canonical(TemporaryRoot::path(error), error);
+  const std::string folder = error ? "" : make_unique_folder(root, "seedbed-snapshot");
+  if (folder.empty()) throw std::runtime_error("no temporary folder can be created (set TMPDIR)");
   const sigset_t signals = signals_of_janitor();
   const pid_t holder = link.spawn(SIGKILL, [&] {
     sigprocmask(SIG_UNBLOCK, &signals, nullptr);

@@ -6,6 +6,10 @@
 #include <optional>
 #include <utility>
 
+#include "sim/core/code_points.h"
+#include "sim/core/codes.h"
+#include "sim/core/utf8.h"
+
 namespace seedbed::programs::traffic {
 namespace {
 
@@ -15,18 +19,11 @@ constexpr size_t kMaxHexBytes = 16;
 
 bool is_printable(char c) { return c >= ' ' && c <= '~'; }
 
-bool is_continuation(char c) { return (c & 0xc0) == 0x80; }
-
 // The length of the UTF-8 character at the start of `bytes`; 0 if that is none, or a control.
 size_t text_character_size(std::string_view bytes) {
-  const auto first = static_cast<unsigned char>(bytes.front());
-  if (first < 0x80)
-    return is_printable(bytes.front()) || first == '\r' || first == '\n' || first == '\t' ? 1 : 0;
-  const size_t size = first < 0xc2 || first > 0xf4 ? 0 : first < 0xe0 ? 2 : first < 0xf0 ? 3 : 4;
-  if (size == 0 || size > bytes.size()) return 0;
-  const bool is_control = first == 0xc2 && static_cast<unsigned char>(bytes[1]) < 0xa0;
-  const bool continues = std::all_of(bytes.begin() + 1, bytes.begin() + size, is_continuation);
-  return continues && !is_control ? size : 0;
+  const auto [code, size] = first_code_point(bytes);
+  const bool is_control = code < ' ' || (code >= 0x7f && code < 0xa0);
+  return !is_control || code == '\r' || code == '\n' || code == '\t' ? size : 0;
 }
 
 // Takes text off `bytes`, until another byte comes or the result has `limit` bytes.
@@ -58,10 +55,8 @@ std::string binary_summary(std::string_view bytes, uint64_t total) {
 // The end stays, because that is where a long statement has its conditions.
 std::string without_middle(std::string text) {
   if (text.size() <= kMaxTextBytes) return text;
-  size_t head = kMaxTextBytes * 2 / 3;
-  size_t tail = text.size() - kMaxTextBytes / 3;
-  while (is_continuation(text[head])) --head;
-  while (is_continuation(text[tail])) ++tail;
+  const size_t head = start_of_character(text, kMaxTextBytes * 2 / 3);
+  const size_t tail = start_of_character(text, text.size() - kMaxTextBytes / 3);
   return text.replace(head, tail - head, " .. ");
 }
 
@@ -114,9 +109,7 @@ std::string sql_value_text(std::string_view bytes) {
 }
 
 std::string hex_text(std::string_view bytes) {
-  std::string text = "\\x";
-  for (const char byte : bytes.substr(0, kMaxHexBytes))
-    text += fmt::format("{:02x}", static_cast<uint8_t>(byte));
+  const std::string text = "\\x" + to_hex(bytes.substr(0, kMaxHexBytes));
   return bytes.size() > kMaxHexBytes ? text + ".." : text;
 }
 

@@ -1,5 +1,4 @@
 // HTTP/1.0 and 1.1 (RFC 9112). A unit is a line, or as much of a body as has come.
-#include <zlib.h>
 
 #include <algorithm>
 #include <array>
@@ -9,6 +8,7 @@
 #include <utility>
 
 #include "sim/core/strings.h"
+#include "sim/history/formats/gzip.h"
 #include "sim/programs/network/traffic/byte_text.h"
 #include "sim/programs/network/traffic/decoder.h"
 
@@ -28,21 +28,6 @@ std::optional<uint64_t> http_number(std::string_view text, int base) {
 bool identifies_request(std::string_view lower_name) {
   return lower_name.ends_with("idempotency-key") || lower_name.ends_with("request-id") ||
          lower_name.ends_with("correlation-id");
-}
-
-// The first bytes of a body in the codings gzip or deflate. Empty if `bytes` are in neither.
-std::string inflated_start(std::string bytes) {
-  constexpr int kEitherHeader = MAX_WBITS + 32;
-  std::string text(kMaxKeptBodyBytes, '\0');
-  z_stream stream{.next_in = reinterpret_cast<Bytef*>(bytes.data()),
-                  .avail_in = static_cast<uInt>(bytes.size()),
-                  .next_out = reinterpret_cast<Bytef*>(text.data()),
-                  .avail_out = static_cast<uInt>(text.size())};
-  if (inflateInit2(&stream, kEitherHeader) != Z_OK) return "";
-  inflate(&stream, Z_SYNC_FLUSH);
-  text.resize(stream.total_out);
-  inflateEnd(&stream);
-  return text;
 }
 
 class HttpDecoder final : public Decoder {
@@ -184,7 +169,8 @@ class HttpDecoder final : public Decoder {
 
   static std::string finish(Message& slot) {
     Message message = std::exchange(slot, {});
-    if (std::string text = message.is_compressed ? inflated_start(message.body) : "";
+    if (std::string text =
+            message.is_compressed ? inflated_start(message.body, kMaxKeptBodyBytes) : "";
         !text.empty()) {
       message.body = std::move(text);
       message.body_size = message.body.size();

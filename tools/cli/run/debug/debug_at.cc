@@ -11,15 +11,14 @@
 #include <deque>
 #include <exception>
 #include <filesystem>
-#include <fstream>
 #include <functional>
-#include <iterator>
 #include <set>
 #include <utility>
 #include <vector>
 
 #include "sim/core/arena/arena.h"
 #include "sim/driver/files/bundles.h"
+#include "sim/os/process/host/file_bytes.h"
 #include "sim/os/process/node_programs.h"
 #include "sim/os/supervisor/code/debug_information.h"
 #include "sim/os/supervisor/guest.h"
@@ -159,8 +158,7 @@ void debug_simulation(GdbSession& gdb, const DebuggedRun& run, const DebugTarget
 
 // "4711  python3 node.py"
 std::string host_process_text(pid_t process) {
-  std::ifstream file(fmt::format("/proc/{}/cmdline", process));
-  std::string line(std::istreambuf_iterator<char>(file), {});
+  std::string line = file_bytes(fmt::format("/proc/{}/cmdline", process)).value_or("");
   std::replace(line.begin(), line.end(), '\0', ' ');
   line.erase(line.find_last_not_of(' ') + 1);
   return fmt::format("{}  {}", process, cut(plain(line), 70));
