@@ -16,5 +16,6 @@ seedbed_text_files(seedbed_programs seedbed::programs python_library
   ${PROJECT_SOURCE_DIR}/nodes/python seedbed.py seedbed_client.py seedbed_kit.py seedbed_server.py
   http_kit/seedbed_http.py http_kit/seedbed_http_request.py http_kit/seedbed_http_session.py
   http_kit/seedbed_http_client.py http_kit/seedbed_http_setup.py http_kit/seedbed_json_path.py
+  http_kit/seedbed_proxy.py http_kit/seedbed_runners.py http_kit/seedbed_script.bash
   http_kit/seedbed_sender.py server_kit/seedbed_kit_bank.py server_kit/seedbed_kit_counter.py
   server_kit/seedbed_kit_ids.py server_kit/seedbed_kit_lock.py server_kit/seedbed_kit_log.py)

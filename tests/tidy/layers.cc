@@ -12,8 +12,9 @@ std::vector<Layer> layers_of_core_and_os() {
       // speaks to the system and to the sanitizers.
       {"sim/core/",
        {},
-       {"boost/context/", "fmt/", "sanitizer/", "sys/", "cxxabi.h", "dlfcn.h", "elf.h", "pthread.h",
-        "signal.h", "unistd.h", "unwind.h"}},
+       {"boost/algorithm/hex.hpp", "boost/beast/core/detail/base64.hpp", "boost/context/",
+        "boost/locale/utf.hpp", "fmt/", "sanitizer/", "sys/", "cxxabi.h", "dlfcn.h", "elf.h",
+        "pthread.h", "signal.h", "unistd.h", "unwind.h"}},
       // Starts programs outside of a simulation, and confines their writes.
       {"sim/os/process/native/",
        {"sim/core/", "sim/os/process/"},
@@ -66,7 +67,8 @@ std::vector<Layer> layers_of_sim() {
       // Protocols arrive as a ProtocolSpec, never as a header.
       {"sim/run/",
        {"sim/core/", "sim/world/", "sim/trace/", "sim/fault/", "sim/history/", "sim/check/",
-        "sim/workload/", "sim/os/process/host/program_inputs.h"},
+        "sim/workload/", "sim/os/process/host/file_bytes.h",
+        "sim/os/process/host/program_inputs.h"},
        {"fmt/", "google/protobuf/"}},
       // What a scenario says about its programs. The loader and the command line read it too.
       {"sim/programs/plan/",
@@ -91,25 +93,27 @@ std::vector<Layer> layers_of_projects() {
   return {
       // Reads example requests from files, and from the traffic of a project's tests.
       {"sim/programs/requests/files/",
-       {"sim/core/", "sim/os/process/", "sim/os/secrets/", "sim/history/formats/encoding.h",
-        "sim/history/formats/utf8.h", "sim/check/payload.h", "sim/world/connection.pb.h",
-        "sim/run/", "sim/programs/plan/", "sim/programs/requests/"},
+       {"sim/core/", "sim/os/process/", "sim/os/secrets/", "sim/history/formats/plain_text.h",
+        "sim/history/formats/gzip.h", "sim/history/formats/utf8.h", "sim/check/payload.h",
+        "sim/world/connection.pb.h", "sim/run/", "sim/programs/compose/", "sim/programs/plan/",
+        "sim/programs/requests/"},
        {"fmt/", "nlohmann/"}},
       // Example requests: the comparison of outcomes, and the search.
       {"sim/programs/requests/",
-       {"sim/core/", "sim/os/process/", "sim/os/secrets/", "sim/history/formats/encoding.h",
-        "sim/run/", "sim/programs/plan/"},
-       {"fmt/", "google/protobuf/", "nlohmann/", "fnmatch.h", "zlib.h"}},
+       {"sim/core/", "sim/os/process/", "sim/os/secrets/", "sim/history/formats/gzip.h", "sim/run/",
+        "sim/programs/plan/"},
+       {"fmt/", "google/protobuf/", "nlohmann/", "fnmatch.h"}},
       // Knows the test runners. It runs nothing itself: the driver lends it a SuiteHost.
       {"sim/programs/runners/",
-       {"sim/core/", "sim/os/process/variables.h", "sim/os/process/native/build_folder.h",
-        "sim/os/supervisor/code/", "sim/os/supervisor/files/record_file.h",
-        "sim/os/supervisor/stalls/test_gate.h", "sim/run/text/text_blocks.h"},
+       {"sim/core/", "sim/os/process/host/file_bytes.h", "sim/os/process/variables.h",
+        "sim/os/process/native/build_folder.h", "sim/os/supervisor/code/",
+        "sim/os/supervisor/files/record_file.h", "sim/os/supervisor/stalls/test_gate.h",
+        "sim/run/text/text_blocks.h"},
        {"fmt/", "nlohmann/", "re2/", "unistd.h"}},
       // Turns Compose files into scenarios. The one door to libyaml.
       {"sim/programs/compose/",
-       {"sim/core/", "sim/os/process/", "sim/os/secrets/", "sim/history/formats/encoding.h",
-        "sim/run/", "sim/programs/plan/", "sim/programs/requests/files/service_ports.h"},
+       {"sim/core/", "sim/os/process/", "sim/os/secrets/", "sim/history/formats/plain_text.h",
+        "sim/run/", "sim/programs/plan/"},
        {"fmt/", "google/protobuf/", "fnmatch.h", "glob.h", "grp.h", "yaml.h"}},
   };
 }
@@ -129,6 +133,7 @@ std::vector<Layer> layers_over_runs() {
         "sim/os/supervisor/run_state.h",
         "sim/os/process/process_tree.h",
         "sim/os/process/usage_clock.h",
+        "sim/os/process/host/file_bytes.h",
         "sim/os/process/command.h",
         "sim/os/supervisor/data/disk_callers.h",
         "sim/os/process/temporary_root.h",

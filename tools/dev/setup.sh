@@ -13,8 +13,8 @@ packages_build=(g++ cmake ninja-build libboost-context-dev libprotobuf-dev proto
   libzydis-dev libelf-dev libdw-dev libyaml-dev libre2-dev libarchive-dev)
 packages_test=(libgtest-dev git python3)
 # What each mode of tools/test adds. A test whose package is absent is skipped, and says so.
-packages_quick=(ccache gdb musl-tools procps python3-redis python3-venv python3-yaml redis-tools
-  zstd)
+packages_quick=(ccache curl gdb musl-tools procps python3-redis python3-venv python3-yaml
+  redis-tools zstd)
 # A pass holds only for the same packages, so the linters must not install theirs during the run.
 packages_ci=(clang libclang-rt-dev clang-tidy clang-format-14 checkstyle shellcheck valgrind
   g++-aarch64-linux-gnu libbenchmark-dev libraft-dev chromium python3-psycopg2 libicu72 libxml2

@@ -51,7 +51,7 @@ constexpr size_t kMaxShownBodyBytes = 80;
 
 bool needs_repetition(const Reply& reply) { return reply.status() == 0 || reply.status() >= 500; }
 
-class ExampleClient final : public Process {
+class ExampleClient final : public Process, examples::ExampleChannel {
  public:
   ExampleClient(Env& env, const Setup& setup, std::shared_ptr<programs::SharedRun> run,
                 ClientTask task)
@@ -73,7 +73,9 @@ class ExampleClient final : public Process {
     databases_->read();       // starts their clients
     env_.sleep(kOriginStep);  // a search sees nothing of the run before the origin
     pause_after_stage(0);
-    if (feed_->sends_each_once || (!feed_->trial && !examples_.has_trial())) {
+    if (feed_->recorder != nullptr) {
+      (*feed_->recorder)(*this, result());
+    } else if (feed_->sends_each_once || (!feed_->trial && !examples_.has_trial())) {
       send_each_once();
     } else {
       run_trial();
@@ -89,6 +91,9 @@ class ExampleClient final : public Process {
     std::optional<uint64_t> id;  // none: it lacks a variable
     NodeTime begin{};
   };
+
+  Reply send(const Request& request) override { return send_alone(request); }
+  std::string ask_runner(const std::string& line) override { return sender_->ask_runner(line); }
 
   // A search may replace the trial during each pause, so no reference to it may outlast one.
   const Trial& trial() const { return feed_->trial ? *feed_->trial : examples_.trial(); }

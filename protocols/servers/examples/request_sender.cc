@@ -1,9 +1,8 @@
 #include "protocols/servers/examples/request_sender.h"
 
-#include <fmt/format.h>
+#include <utility>
 
-#include <charconv>
-
+#include "sim/core/codes.h"
 #include "sim/core/guard.h"
 #include "sim/os/secrets/secrets.h"
 #include "sim/programs/network/addresses.h"
@@ -18,23 +17,6 @@ namespace {
 using programs::Json;
 
 constexpr int kReplyTimeoutSeconds = 60;
-
-std::string in_hexadecimal(std::string_view bytes) {
-  constexpr std::string_view kDigits = "0123456789abcdef";
-  std::string text;
-  for (const unsigned char byte : bytes) text += {kDigits[byte / 16], kDigits[byte % 16]};
-  return text;
-}
-
-std::string from_hexadecimal(std::string_view text) {
-  std::string bytes;
-  for (const char* at = text.data(); at + 2 <= text.data() + text.size(); at += 2) {
-    unsigned byte = 0;
-    std::from_chars(at, at + 2, byte, 16);
-    bytes += static_cast<char>(byte);
-  }
-  return bytes;
-}
 
 }  // namespace
 
@@ -68,7 +50,7 @@ uint64_t RequestSender::begin(const examples::Request& request, NodeId server,
                   {"host", host},
                   {"target", revealed(request.target())},
                   {"headers", std::move(headers)},
-                  {"body", in_hexadecimal(revealed(request.body()))}};
+                  {"body", to_hex(revealed(request.body()))}};
   machine_.write_input(*program_, programs::to_line(line) + "\n");
   return last_id_;
 }
@@ -79,12 +61,32 @@ RequestSender::Result RequestSender::await(uint64_t id) {
   return std::move(results_.extract(id).mapped());
 }
 
+std::string RequestSender::ask_runner(const std::string& line) {
+  if (proxy_ == nullptr) {
+    std::string command = machine_.plan().command.line;
+    command.replace(command.rfind('/'), std::string::npos, "/seedbed_proxy.py");
+    programs::JobOptions options = job_of_role(machine_, command);
+    options.keeps_input_open = true;
+    proxy_ = machine_.start(std::move(options));
+  }
+  const std::shared_ptr<programs::Job> proxy = proxy_;
+  machine_.write_input(*proxy, line + "\n");
+  machine_.wait_until([&] { return line_of_proxy_ || proxy->status; });
+  if (!line_of_proxy_) fail_with(machine_, *proxy);
+  return *std::exchange(line_of_proxy_, std::nullopt);
+}
+
 void RequestSender::take_line(std::string_view line) {
   const Json given = programs::parse_object(line);
+  if (given.contains("runner")) {
+    line_of_proxy_ = line;
+    if (given.at("runner").contains("lines")) proxy_.reset();
+    return;
+  }
   Result& result = results_[given.at("id").get<uint64_t>()];
   result.was_sent = given.value("was_sent", false);
   result.reply.set_status(given.value("status", 0));
-  result.reply.set_body(from_hexadecimal(given.value("body", "")));
+  result.reply.set_body(from_hex(given.value("body", "")).value_or(""));
   result.reply.set_is_cut(given.value("is_cut", false));
   result.reply.set_is_endless(given.value("is_endless", false));
   if (examples::is_success(result.reply.status()) &&

@@ -8,6 +8,8 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
+#include <string>
 
 #include "sim/programs/node/machine.h"
 #include "sim/programs/plan/examples.pb.h"
@@ -30,12 +32,16 @@ class RequestSender {
   bool is_answered(uint64_t id) const { return results_.contains(id); }
   // Blocks until the reply has come, or has had a minute to do so.
   Result await(uint64_t id);
+  // As ExampleChannel::ask_runner().
+  std::string ask_runner(const std::string& line);
 
  private:
   void take_line(std::string_view line);
 
   programs::Machine& machine_;
   std::shared_ptr<programs::Job> program_;
+  std::shared_ptr<programs::Job> proxy_;  // null between two files
+  std::optional<std::string> line_of_proxy_;
   uint64_t last_id_ = 0;
   std::map<uint64_t, Result> results_;
 };

@@ -13,10 +13,11 @@
 #include "sim/driver/load/readers.h"
 #include "sim/os/image/fetch.h"
 #include "sim/os/process/variables.h"
-#include "sim/os/secrets/gate.h"
 #include "sim/programs/compose/project.h"
 #include "sim/programs/compose/scenario_text.h"
 #include "sim/programs/compose/translation.h"
+#include "sim/programs/requests/example_scenario.h"
+#include "sim/programs/requests/files/http_text.h"
 #include "sim/run/text/unknown_protocol.h"
 
 namespace seedbed {
@@ -90,6 +91,7 @@ void give_notes_on_secrets(const compose_file::Project& project, const DriverCon
 // stages of the loader report that.
 std::string failure_of_draft(const Draft& draft, LoadRequest request) try {
   request.settings.emplace_back("options.show_stderr=false");
+  record_requests(draft, request);
   const Scenario scenario = complete_draft(draft, request).scenario;
   return missing_for_servers(scenario) ? "" : failure_without_faults(scenario);
 } catch (const ConfigError&) {
@@ -136,17 +138,26 @@ Draft read_compose_file(const ScenarioFile& file, const LoadRequest& request,
   return std::move(read.draft);
 }
 
-std::string equivalent_scenario(const std::vector<std::filesystem::path>& files,
-                                const LoadRequest& request, const DriverContext& context) {
+Scenario equivalent_scenario(const std::vector<std::filesystem::path>& files,
+                             const LoadRequest& request, const DriverContext& context) {
   ComposeDraft read =
       read_compose_files(files, files.front(), request, context, SecretValues::kMadeUp);
   give_notes_on_secrets(read.project, context);
+  record_requests(read.draft, request);
   complete_draft(read.draft, request);  // refuses an invalid scenario
   // The requests themselves are printed, because a scenario does not know the published ports.
   const bool has_only_examples = add_example_requests(read.draft, {});
   add_defaults_of_source(read.draft);
   if (has_only_examples) read.draft.scenario.data.clear_faults();
-  return concealed_fields(to_text(read.draft.scenario));
+  return std::move(read.draft.scenario);
+}
+
+std::string requests_as_http_file(const Scenario& scenario, const DriverContext& context) {
+  const examples::Examples* const found = examples::examples_of(scenario);
+  if (found == nullptr || found->from_tests())
+    throw ConfigError("--requests needs files of requests in `x-seedbed: {requests: FILE}`");
+  for (const std::string& sentence : found->left_out()) context.warn(sentence);
+  return examples::as_http_file(*found);
 }
 
 }  // namespace seedbed

@@ -9,9 +9,11 @@
 
 namespace seedbed {
 
-// A scenario in the text format that means the same as the `files`, with paths that count from the
-// folder of the first. It has references in place of private values. Throws ConfigError.
-std::string equivalent_scenario(const std::vector<std::filesystem::path>& files,
-                                const LoadRequest& request, const DriverContext& context);
+// A scenario to print, which means the same as the `files`, with paths that count from the folder
+// of the first. Both throw ConfigError.
+Scenario equivalent_scenario(const std::vector<std::filesystem::path>& files,
+                             const LoadRequest& request, const DriverContext& context);
+// Its example requests, with their credentials.
+std::string requests_as_http_file(const Scenario& scenario, const DriverContext& context);
 
 }  // namespace seedbed

@@ -7,12 +7,14 @@
 #include <cstdint>
 #include <filesystem>
 #include <functional>
+#include <map>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "sim/programs/compose/tree.h"
-#include "sim/programs/requests/files/service_ports.h"
+#include "sim/programs/plan/service_ports.h"
 #include "sim/run/text/unvalidated_scenario.h"
 
 namespace seedbed {
@@ -54,6 +56,10 @@ struct Draft {
   compose_file::Place place_of_options = {};
   Json json = {};
   Compose compose = {};
+  // What record_requests() has recorded, by the names of the files. Copies of a draft share it.
+  std::shared_ptr<std::map<std::string, std::string>> recordings =
+      std::make_shared<std::map<std::string, std::string>>();
+  bool may_lack_requests = false;  // a file has not been run, or its run has ended early
 };
 
 }  // namespace seedbed

@@ -7,7 +7,9 @@
 #include "sim/core/check.h"
 #include "sim/core/hash.h"
 #include "sim/core/join.h"
+#include "sim/driver/load/named_programs.h"
 #include "sim/explore/reproducer/replay/manifest.h"
+#include "sim/os/process/forked.h"
 #include "sim/os/process/variables.h"
 #include "sim/programs/plan/options.pb.h"
 #include "sim/programs/plan/program_plan.h"
@@ -91,19 +93,53 @@ bool has_own_faults(const Draft& draft, const Adjustments& adjustments) {
          !configured_faults(data).empty() || adjustments.change_fault_schedule;
 }
 
+examples::RequestSources sources_of(Draft& draft) {
+  Variables made_up_secrets;
+  const auto& assignments =
+      programs::options_of_servers(draft.scenario)->supervision().made_up_secret();
+  apply_changes({assignments.begin(), assignments.end()}, made_up_secrets);
+  return {.folder = draft.folder,
+          .ports = draft.compose.ports,
+          .made_up_secrets = std::move(made_up_secrets),
+          .place = draft.place_of("options.examples")};
+}
+
 }  // namespace
+
+void record_requests(const Draft& draft, const LoadRequest& request) {
+  constexpr auto kTimeForRecording = std::chrono::minutes(20);
+  if (draft.scenario.protocol->name != "servers") return;
+  Draft changed = draft;
+  changed.scenario = deep_copy(draft.scenario);
+  apply_settings(changed, request.settings);
+  const examples::Examples* const found = examples::examples_of(changed.scenario);
+  if (found == nullptr) return;
+  const std::string key = join_with(found->file(), "\n");
+  const examples::RequestSources sources = sources_of(changed);
+  if (draft.recordings->contains(key) || !examples::needs_recording(changed.scenario, sources))
+    return;
+  const Scenario completed = complete_draft(draft, request).scenario;
+  if (missing_for_servers(completed)) return;  // a later stage reports that
+  const auto record = [&] {
+    return examples::record_request_files(changed.scenario, sources, completed).SerializeAsString();
+  };
+  const std::optional<std::string> result = result_in_fork(record, kTimeForRecording);
+  if (!result) refuse_examples(draft, "the files of requests were still running after 20 minutes");
+  if (!result->empty()) (*draft.recordings)[key] = *result;
+}
 
 bool add_example_requests(Draft& draft, const Adjustments& adjustments) {
   if (examples::examples_of(draft.scenario) == nullptr) return false;
   require_free_role_name(draft);
   const servers::wire::Options& options = *programs::options_of_servers(draft.scenario);
-  Variables made_up_secrets;
-  const auto& assignments = options.supervision().made_up_secret();
-  apply_changes({assignments.begin(), assignments.end()}, made_up_secrets);
-  examples::read_request_files(draft.scenario, {.folder = draft.folder,
-                                                .ports = draft.compose.ports,
-                                                .made_up_secrets = std::move(made_up_secrets),
-                                                .place = draft.place_of("options.examples")});
+  examples::TrialResult recorded;
+  const auto known = draft.recordings->find(join_with(options.examples().file(), "\n"));
+  const bool is_recorded = known != draft.recordings->end();
+  if (is_recorded) CHECK(recorded.ParseFromString(known->second));
+  if (!recorded.refusal().empty()) throw ConfigError(recorded.refusal());
+  const bool has_all = examples::read_request_files(draft.scenario, sources_of(draft),
+                                                    is_recorded ? &recorded.recording() : nullptr);
+  draft.may_lack_requests = !has_all || (is_recorded && !recorded.has_recorded_all());
   const run::Scenario& data = draft.scenario.data;
   const bool has_clients = options.has_kit() || !data.test_template().empty() ||
                            !data.workload().kind().empty() ||
@@ -122,7 +158,8 @@ void require_valid_examples(const Draft& draft) {
   if (found->from_tests() && options.test_role().empty())
     refuse_examples(draft,
                     "the requests are to come from the tests: name their command in `tests`");
-  if (found->request().empty() && !found->from_tests() && !found->has_trial()) {
+  if (found->request().empty() && !found->from_tests() && !found->has_trial() &&
+      !draft.may_lack_requests) {
     refuse_examples(draft,
                     found->left_out().empty()
                         ? "there is no example request: name a file of requests"

@@ -1,11 +1,11 @@
 // The loader's part in example requests. See docs/reference/request_files.md. A lean program has
-// stand-ins for the last two functions.
+// stand-ins for all functions but the first.
 #pragma once
 
 #include <string>
 #include <vector>
 
-#include "sim/driver/load/draft.h"
+#include "sim/driver/load/loader.h"
 #include "sim/driver/load/settings.h"
 
 namespace seedbed {
@@ -14,6 +14,10 @@ namespace seedbed {
 // that its runs are to send, because it has no other client and no faults of its own. Throws
 // ConfigError.
 bool add_example_requests(Draft& draft, const Adjustments& adjustments);
+
+// If a file of requests has a runner, runs all files once in a simulation, so that the draft gets
+// their requests when it is completed. Blocks. Throws ConfigError.
+void record_requests(const Draft& draft, const LoadRequest& request);
 
 // Throws ConfigError if the examples of a completed draft are impossible.
 void require_valid_examples(const Draft& draft);

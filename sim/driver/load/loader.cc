@@ -181,6 +181,7 @@ LoadedScenario complete_draft(const Draft& draft, const LoadRequest& request) {
 }
 
 LoadedScenario load_draft(const Draft& draft, const LoadRequest& request) {
+  record_requests(draft, request);
   LoadedScenario loaded = complete_draft(draft, request);
   Scenario& scenario = loaded.scenario;
   if (request.mutant) set_mutant(scenario, *request.mutant);

@@ -38,7 +38,7 @@ struct LoadedScenario {
   bool lacks_env_file = false;  // the request's made-up secrets were used instead of that file
 };
 
-// All five stages. Blocks: a Compose file with secrets gets a trial run.
+// All five stages. Blocks: secrets get a trial run, and a script of requests is run.
 LoadedScenario load_scenario(const ScenarioFile& file, const LoadRequest& request,
                              const DriverContext& context);
 
@@ -50,7 +50,8 @@ LoadedScenario load_draft(const Draft& draft, const LoadRequest& request);
 void warn_of_doubts(const Scenario& scenario, const Draft& draft, const LoadRequest& request,
                     const DriverContext& context);
 
-// Like load_draft(), but it does not look for the scenario's programs, images and secrets.
+// Like load_draft(), but it does not look for the scenario's programs, images and secrets, and
+// runs no file of requests.
 LoadedScenario complete_draft(const Draft& draft, const LoadRequest& request);
 
 // The draft of `seedbed exec`: one node of the protocol `servers`, whose command the caller sets.

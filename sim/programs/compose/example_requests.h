@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "sim/programs/compose/project.h"
-#include "sim/programs/requests/files/service_ports.h"
+#include "sim/programs/plan/service_ports.h"
 
 namespace seedbed::compose_file {
 

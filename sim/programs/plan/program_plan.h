@@ -100,7 +100,7 @@ struct ContainerPlan {
   bool has_ports = false;
 };
 
-// What a program stands in for if its service has `build` and no `image`. Reproducers hold this text.
+// What a program stands in for if its service has `build` and no `image`. Reproducers hold it.
 inline constexpr const char* kImageOfBuild = "its build";
 
 struct RolePlan {

@@ -1,3 +1,4 @@
 seedbed_library(examples
-  DEPENDS seedbed::core seedbed::child seedbed::formats seedbed::run seedbed::program_plan WARM)
-target_link_libraries(seedbed_examples PRIVATE z $<BUILD_INTERFACE:nlohmann_json::nlohmann_json>)
+  DEPENDS seedbed::core seedbed::child seedbed::formats seedbed::run seedbed::program_plan
+  seedbed::compose WARM)
+target_link_libraries(seedbed_examples PRIVATE $<BUILD_INTERFACE:nlohmann_json::nlohmann_json>)

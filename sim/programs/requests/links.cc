@@ -8,6 +8,8 @@
 
 #include "sim/core/strings.h"
 #include "sim/programs/requests/calls.h"
+#include "sim/programs/requests/files/headers.h"
+#include "sim/programs/requests/files/placeholders.h"
 
 namespace seedbed::examples {
 namespace {
@@ -214,20 +216,45 @@ std::optional<Request> LinkFinder::with_values(const Request& example, const Lin
   return is_complete ? filled(request, {}) : std::nullopt;
 }
 
-void LinkFinder::send(const Request& example, const Send& send) {
-  const std::vector<Links> attempts = attempts_for(example);
-  std::optional<Reply> first_refusal;
-  for (const Links& links : attempts) {
+bool LinkFinder::try_links(const Request& example, const Send& send,
+                           std::optional<Reply>& refusal) {
+  for (const Links& links : attempts_for(example)) {
     const std::optional<Request> request = with_values(example, links);
     if (!request) continue;
     const Reply reply = send(*request);
-    if (is_success(reply.status())) return keep(example, links, reply);
-    if (!first_refusal) first_refusal = reply;
+    if (is_success(reply.status())) {
+      keep(example, links, reply);
+      return true;
+    }
+    if (!refusal) refusal = reply;
     if (reply.status() == 0) break;
+  }
+  return false;
+}
+
+void LinkFinder::send(const Request& example, const Send& send) {
+  constexpr uint32_t kUnauthorized = 401;
+  std::optional<Reply> refusal;
+  if (try_links(example, send, refusal)) return;
+  if (refusal && refusal->status() != 0) {
+    Request other = example;
+    if (!example.has_recorded()) other.set_body(files::body_without_placeholders(example));
+    // By default, Chrome exports a HAR file without its Authorization headers.
+    if (refusal->status() == kUnauthorized && is_success(example.recorded().status()) &&
+        files::header_value(example.header(), "authorization").empty())
+      files::add_header(*other.mutable_header(), "Authorization", "Bearer {{token}}");
+    const bool differs =
+        other.body() != example.body() || other.header_size() > example.header_size();
+    if (differs && try_links(other, send, refusal)) return;
   }
   Reply unsent;
   unsent.set_body("it needs a value that an earlier reply lacks");
-  keep(example, attempts.front(), first_refusal.value_or(unsent));
+  keep(example, attempts_for(example).front(), refusal.value_or(unsent));
+}
+
+void LinkFinder::add_sent(Request request, const Reply& reply) {
+  *request.mutable_recorded() = reply;
+  keep(request, attempts_for(request).front(), reply);
 }
 
 void LinkFinder::keep(const Request& example, const Links& links, const Reply& reply) {

@@ -32,6 +32,9 @@ class LinkFinder {
   // Blocks. Sends `example`, several times if it is refused and other links may help.
   void send(const Request& example, const Send& send);
 
+  // Takes a request without variables that the caller has sent, and links its values by equality.
+  void add_sent(Request request, const Reply& reply);
+
   // Each has its `name`, and in `recorded` the reply that it got. No two set the same variable.
   const std::vector<Request>& requests() const { return requests_; }
 
@@ -48,6 +51,8 @@ class LinkFinder {
     bool is_recorded = false;
   };
 
+  // Keeps the request and returns true if it succeeds. Sets `refusal` unless it is set.
+  bool try_links(const Request& example, const Send& send, std::optional<Reply>& refusal);
   std::optional<Link> known_link(const Slot& slot) const;
   std::optional<Link> link_by_equality(const Slot& slot) const;
   std::vector<Link> candidates_for(const Slot& slot, const Links& taken) const;

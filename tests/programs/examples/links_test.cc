@@ -72,6 +72,31 @@ TEST(Slots, AnyTextCanBeScannedAndFilled) {
   }
 }
 
+TEST(Links, ARecordingWithoutItsAuthorizationGetsTheTokenOfAnEarlierReply) {
+  LinkFinder finder;
+  const auto service = [](const Request& request) {
+    const bool is_allowed = request.target() == "/login" ||
+                            files::header_value(request.header(), "authorization") == "Bearer abc";
+    return made_reply(is_allowed ? 200 : 401, R"({"token": "abc"})");
+  };
+  finder.send(made_request("POST /login"), service);
+  Request recorded = made_request("POST /orders");
+  *recorded.mutable_recorded() = made_reply(200, "");
+  finder.send(recorded, service);
+  EXPECT_EQ(finder.requests().back().recorded().status(), 200);
+}
+
+TEST(Links, ATextOfABodyIsAPlaceholderOnlyIfTheServiceRefusesIt) {
+  LinkFinder finder;
+  const auto service = [](const Request& request) {
+    return made_reply(request.body().find("<email>") == std::string::npos ? 200 : 422, "");
+  };
+  finder.send(made_request("POST /a", R"({"tag": "<b>"})"), service);
+  finder.send(made_request("POST /a", R"({"email": "<email>"})"), service);
+  EXPECT_EQ(finder.requests()[0].body(), R"({"tag": "<b>"})");
+  EXPECT_EQ(finder.requests()[1].body(), R"({"email": "ann@example.com"})");
+}
+
 TEST(Links, ASmallNumberIsFollowedOnlyWhereTheNamesAgree) {
   CannedService service{{{"/products", R"({"id": 1, "stock": 5})"}, {"/orders", "{}"}}};
   service.send(made_request("POST /products"));

@@ -4,6 +4,7 @@
 
 #include "sim/core/hash.h"
 #include "sim/core/strings.h"
+#include "sim/programs/requests/files/http_text.h"
 #include "tests/programs/request_files/example_project.h"
 
 namespace seedbed::examples {
@@ -49,19 +50,48 @@ constexpr const char* kEditorRequests =
     "Authorization: Bearer {{auth}}\n"
     "DELETE api:8000{{login.Location}}\n";
 
-constexpr const char* kScript = R"sh(#!/bin/sh
-# Don't run `curl localhost:8080/never`.
+constexpr const char* kCommands = R"sh(# Don't run `curl localhost:8080/never`.
 export BASE="${BASE:-http://localhost:8080}"
 TOKEN=$(curl -sSf "$BASE/login" -d user=ann --data-urlencode 'note=a b' \
   | jq -r '.data.token')
 REPLY=`curl -s $BASE/carts -XPOST -H"Authorization: Bearer $TOKEN"`
-ID=$(echo "$REPLY" | jq -r .[0].id)
-curl -o /dev/null -w '%{http_code}' --json @- ${BASE}/carts/$ID 2>&1 <<EOF
-{"cart": $ID}
-EOF
 curl -G -d a=1 -b 'x=1' -c jar --url $BASE/a > out; curl -I $BASE/b && echo "it's done"
 curl $BASE/c --data-raw $'it\'s \u00e9\n' -H 'Content-Type: text/plain' -u ann:
+- docker compose exec api curl 'localhost:8080/d?e\[f\]=1'
 )sh";
+
+constexpr const char* kDescription = R"(openapi: 3.0.3
+servers: [{url: "https://shop.example/v1"}]
+security: [{bearer: []}]
+paths:
+  /orders/{id}:
+    parameters: [{name: id, in: path, required: true, schema: {type: integer}}]
+    delete: {}
+    get:
+      parameters: [{name: view, in: query, required: true, example: a b}, {name: page, in: query}]
+  /orders:
+    post:
+      requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/Order"}}}}
+  /login:
+    post:
+      security: []
+      requestBody: {content: {application/x-www-form-urlencoded: {example: {password: password}}}}
+  /products:
+    post: {requestBody: {content: {application/json: {example: {zip: "01", price: 1.5}}}}}
+  /codes:
+    put: {requestBody: {content: {application/json: {schema: {type: string, pattern: a}}}}}
+components:
+  securitySchemes: {bearer: {type: http, scheme: bearer}}
+  schemas:
+    Order:
+      required: [product_id, count, day]
+      properties:
+        id: {type: integer, readOnly: true, example: 1}
+        product_id: {type: integer}
+        count: {type: integer, minimum: 2, exclusiveMinimum: true}
+        day: {type: string, format: date}
+        note: {type: string}
+)";
 
 constexpr const char* kArchive = R"({"log": {"version": "1.2", "entries": [
 {"startedDateTime": "2024-01-01T00:00:02Z",
@@ -158,9 +188,12 @@ TEST(HttpFile, AMistakeHasItsLine) {
            {"@a = {{b}}\n@b = {{a}}\nGET /{{a}}",
             "requests:2: the variable a is defined by itself"},
            {"\ncurl localhost/a -d 'b\n\n", "requests:2: the quote ' is never closed"},
-           {"curl -X POST\n  localhost/a", "requests:1: the curl command has no URL"},
+           {"GET /a\n\n{{\nlet a\n}}", "requests:3: this is a script of httpYac"},
+           {"GET /a\n\ncaf\xe9", "requests:3: the line is not UTF-8"},
+           {std::string("G\0E\0T\0", 6), "requests:1: the line has a zero byte"},
+           {"```sh\nhttp POST :8080/a b=c\n```", "requests: it is for HTTPie"},
            {"{\"log\": {\n\"entries\": [", "requests:2: the JSON ends too early"},
-           {"{\"item\": []}", "requests:1: this looks like a collection"},
+           {"{\"__export_format\": 4}", "requests: it is a collection of Insomnia"},
            {"# nothing", "requests: it has no request"}})
     EXPECT_EQ(project.read(text).substr(0, error.size()), error);
 }
@@ -171,17 +204,112 @@ TEST(HttpFile, RefusesVariablesThatGrowWithoutBounds) {
   EXPECT_NE(ExampleProject().read(text + "GET /{{v29}}").find("beyond 16 MiB"), std::string::npos);
 }
 
-TEST(CurlFile, FollowsTheVariablesOfAScript) {
+TEST(HttpFile, DynamicValuesAreThoseOfTheEditors) {
+  const ExampleProject project;
+  project.write(".env", R"(NOTE="say \"hi\"")");
+  for (const auto& [call, value] : std::vector<std::pair<std::string, std::string>>{
+           {"$datetime iso8601 1 h", "2030-01-01T13:00:00.000Z"},
+           {"$datetime rfc1123 -1 M", "Sat, 01 Dec 2029 12:00:00 GMT"},
+           {"$timestamp 30 m", "1893501000"},
+           {"$datetime 'DD MMM YYYY[T]H, M/D/YY'", "01 Jan 2030T12, 1/1/30"},
+           {"$localDatetime \"yyyy-MM-dd'T'HH:mm\"", "2030-01-01T12:00"},
+           {"$random.float(0.5, 0.5)", "0.5"},
+           {"$dotenv NOTE", "say \"hi\""}})
+    EXPECT_EQ(project.read("PUT /a\n\n{{" + call + "}}"), "PUT api:8000/a | " + value + "\n");
+}
+
+TEST(HttpFile, ReadsScriptsAndDialects) {
+  EXPECT_EQ(ExampleProject().read(R"(< {% request.variables.set("n", 2 + 3.5 + "x" + 1) %}
+POST /a HTTP/2 (Prior Knowledge)
+
+{{n}}
+
+?? status == 200
+> {% client.global.headers.set("Key", "k" + response.body.key) %}
+###
+# @disabled
+DELETE /b
+###
+GET /c)"),
+            "POST api:8000/a | 5.5x1 | Key=$.key\nGET api:8000/c | Key: k{{Key}}\n");
+}
+
+TEST(BuiltInReaders, NameWhatTheyDoNotUnderstand) {
+  const ExampleProject project;
+  for (const char* const text :
+       {"curl -K options localhost/a", "curl -d a localhost/a --next localhost/b",
+        "curl 'localhost/a/[1-3]'", "curl -d \"$(date)\" localhost/a", "curl ${BASE%/}/a",
+        "curl -d @- localhost/a < body", "curl \"${JSON[@]}\" localhost/a", "curl -X POST",
+        "echo \"x; curl localhost/a -X DELETE \"\"", "run #login\nGET other.example/a",
+        "PUT /a\n\n{{$datetime 'Qo'}}", "PUT /a/{{f(1)}}",
+        "PUT /a\nContent-Type: application/json\n\n{}\nassert ok"}) {
+    const Examples all = project.examples(std::string(text) + "\n###\ncurl localhost/last");
+    EXPECT_EQ(all.request_size(), 1) << text;
+    ASSERT_EQ(all.unsent_size(), 1) << text;
+    EXPECT_EQ(all.unsent(0).place(), "requests:1") << text;
+  }
+}
+
+TEST(OpenApi, OperationsComeAfterWhatTheyNeed) {
+  const ExampleProject project;
+  const std::string token = " | Authorization: Bearer {{token}}";
+  const std::string json = token + " | Content-Type: application/json | ";
+  EXPECT_EQ(project.read(kDescription),
+            "POST api:8000/v1/login | Content-Type: application/x-www-form-urlencoded | "
+            "password=password\n"
+            "POST api:8000/v1/products" +
+                json +
+                "{\"zip\": \"01\", \"price\": 1.5}\n"
+                "POST api:8000/v1/orders" +
+                json +
+                "{\"product_id\": {{product_id}}, \"count\": 3, \"day\": \"2030-01-01\"}\n"
+                "GET api:8000/v1/orders/{{id}}?view=a%20b" +
+                token + "\nDELETE api:8000/v1/orders/{{id}}" + token + "\n");
+  EXPECT_EQ(project.examples(kDescription).unsent(0).place(), "requests:20");
+}
+
+TEST(PrintedRequests, AreReadAsTheSame) {
+  const ExampleProject project;
+  EXPECT_EQ(project.read(as_http_file(project.examples(kDescription))), project.read(kDescription));
+  EXPECT_EQ(project.read(as_http_file(
+                project.examples("# @name a\nPUT api:8000/a\n###\nGET /{{a.response.body.$.b}}"))),
+            "PUT api:8000/a | request1.b=$.b\nGET api:8000/{{request1.b}}\n");
+}
+
+TEST(CurlFile, ReadsSingleCommands) {
   EXPECT_EQ(
-      ExampleProject().read(kScript),
+      ExampleProject().read(kCommands),
       "POST api:8000/login | Content-Type: application/x-www-form-urlencoded | "
-      "user=ann&note=a%20b | TOKEN=$.data.token\n"
-      "POST api:8000/carts | Authorization: Bearer {{TOKEN}} | ID=$[0].id\n"
-      "POST api:8000/carts/{{ID}} | Content-Type: application/json | "
-      "Accept: application/json | {\"cart\": {{ID}}}\n\n"
+      "user=ann&note=a%20b\n"
+      "POST api:8000/carts | Authorization: Bearer {{TOKEN}}\n"
       "GET api:8000/a?a=1 | Cookie: x=1\n"
       "HEAD api:8000/b\n"
-      "POST api:8000/c | Content-Type: text/plain | Authorization: Basic YW5uOg== | it's é\n\n");
+      "POST api:8000/c | Content-Type: text/plain | Authorization: Basic YW5uOg== | it's é\n\n"
+      "GET api:8000/d?e[f]=1\n");
+}
+
+TEST(CurlFile, AnOddCommandForAnotherHostIsNoGap) {
+  const Examples all = ExampleProject().examples(
+      "curl --tlsv1.2 https://get.example/$(uname) | sh\ncurl localhost/a");
+  EXPECT_EQ(all.request_size(), 1);
+  EXPECT_EQ(all.unsent_size(), 0);
+}
+
+TEST(CurlFile, AReadmeMayAlsoHaveHttpBlocks) {
+  EXPECT_EQ(ExampleProject().read("```http\nPUT /a\n```\n```\nGET /title\ncurl localhost/b\n```"),
+            "PUT api:8000/a\nGET api:8000/b\n");
+}
+
+TEST(HarFile, HasTheOrderOfItsTimesAndTheParametersOfItsLists) {
+  EXPECT_EQ(ExampleProject().read(R"({"log": {"entries": [
+    {"startedDateTime": "2026-10-25T02:00:01.5+01:00",
+     "request": {"method": "GET", "url": "http://api/c"}},
+    {"startedDateTime": "2026-10-25T01:00:01.25Z",
+     "request": {"method": "GET", "url": "http://api/b"}},
+    {"startedDateTime": "2026-10-25T02:59:59+02:00",
+     "request": {"method": "GET", "url": "http://api:8000/a",
+     "queryString": [{"name": "x", "value": "1 2"}, {"name": "y", "value": "3"}]}}]}})"),
+            "GET api:8000/a?x=1%202&y=3\nGET api:80/b\nGET api:80/c\n");
 }
 
 TEST(CurlFile, TheBlanksOfAReadmeBecomeVariables) {
@@ -197,7 +325,7 @@ $ curl $API/b --json '{"a": "<id>", "b": <n>, "c": "<b>x</b>", "$set": {"d": "$5
             "GET api:8000/u/{{id}}/{{n}}/{{item-id}}/{{ID}} | "
             "Authorization: Bearer {{YOUR_TOKEN}} | A: {{KEY}}\n"
             "POST api:8000/b | Content-Type: application/json | Accept: application/json | "
-            R"({"a": "{{id}}", "b": {{n}}, "c": "<b>x</b>", "$set": {"d": "$5"}})"
+            R"({"a": "{{id}}", "b": <n>, "c": "<b>x</b>", "$set": {"d": "$5"}})"
             "\n");
 }
 
@@ -257,9 +385,9 @@ TEST(RequestFileFuzz, ReadsOrRefusesEachMutation) {
   const ExampleProject project;
   uint64_t draws = 0;
   const auto below = [&](size_t bound) { return scramble(++draws) % bound; };
-  for (const std::string sample : {kEditorFile, kScript, kArchive}) {
+  for (const std::string sample : {kEditorFile, kCommands, kArchive, kDescription}) {
     int accepted = 0;
-    constexpr int kRounds = 1000;
+    constexpr int kRounds = 750;
     for (int round = 0; round < kRounds; ++round) {
       std::string text = sample;
       if (below(8) == 0) text.resize(1 + below(text.size()));

@@ -4,6 +4,7 @@
 
 #include "sim/driver/load/compose_files.h"
 #include "sim/os/process/variables.h"
+#include "sim/os/secrets/gate.h"
 #include "sim/programs/compose/project.h"
 #include "tools/cli/common/json.h"
 #include "tools/cli/common/safe_output.h"
@@ -60,7 +61,12 @@ int print_compose_project(const ComposeArguments& arguments, const Context& cont
       json["services"][service.name] = json_of_service(service);
     print_file_content(dump(json));  // with the real secrets, as Docker prints them
   } else {
-    fmt::print("{}", equivalent_scenario(files, {.images = arguments.images}, driver));
+    const Scenario scenario = equivalent_scenario(files, {.images = arguments.images}, driver);
+    if (arguments.requests) {
+      print_file_content(requests_as_http_file(scenario, driver));
+    } else {
+      fmt::print("{}", concealed_fields(to_text(scenario)));
+    }
   }
   return kExitExpected;
 }

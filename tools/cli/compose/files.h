@@ -11,6 +11,7 @@ namespace seedbed {
 struct ComposeArguments {
   std::vector<std::string> files;
   bool json = false;
+  bool requests = false;
   bool images = false;
 };
 

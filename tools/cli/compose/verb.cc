@@ -19,7 +19,11 @@ void add_compose(CLI::App& app, const Context& context, Command* chosen) {
   verb.add_option("FILE", arguments->files, "Compose files; later ones override earlier ones")
       ->required();
   verb.add_flag("--images", arguments->images, "Let the services run in their images");
-  verb.add_flag("--json", arguments->json, "Print the resolved services as JSON instead");
+  auto* const json =
+      verb.add_flag("--json", arguments->json, "Print the resolved services as JSON instead");
+  verb.add_flag("--requests", arguments->requests,
+                "Print the example requests as a .http file instead")
+      ->excludes(json);
   verb.callback([=, &context] {
     *chosen = [=, &context] { return print_compose_project(*arguments, context); };
   });

@@ -46,6 +46,7 @@ Draft read_json_file(const ScenarioFile&, const std::string&, const DriverContex
 // A text file of a protocol without programs has nothing to complete.
 std::vector<std::string> complete(Draft&, const Adjustments&) { return {}; }
 uint64_t digest_of_request_files(const Draft&) { return 0; }
+void record_requests(const Draft&, const LoadRequest&) {}
 void require_valid_examples(const Draft&) {}
 std::vector<std::string> left_out_requests(const Scenario&) { return {}; }
 

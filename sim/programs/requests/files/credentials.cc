@@ -10,6 +10,7 @@
 #include <set>
 
 #include "sim/core/check.h"
+#include "sim/core/codes.h"
 #include "sim/core/strings.h"
 #include "sim/os/secrets/secret_rules.h"
 #include "sim/os/secrets/secrets.h"
@@ -146,7 +147,7 @@ std::vector<Header*> decode_basic_credentials(std::span<Request> requests) {
   for (Request& request : requests) {
     for (Header& header : *request.mutable_header()) {
       if (!header.value().starts_with("Basic ")) continue;
-      const std::string plain = from_base64(after(header.value(), " "));
+      const std::string plain = from_base64(std::string(after(header.value(), " ")));
       if (!contains(plain, ':') || basic_credentials(plain) != header.value()) continue;
       header.set_value("Basic " + plain);
       decoded.push_back(&header);
@@ -257,6 +258,13 @@ class CredentialKeeper {
 };
 
 }  // namespace
+
+void give_secrets_of_project(Request& request, const SharedReading& reading) {
+  const std::vector<Header*> basic = decode_basic_credentials({&request, 1});
+  use_secrets_of_project({&request, 1}, reading.made_up_secrets);
+  for (Header* const header : basic)
+    header->set_value("Basic " + to_base64(after(header->value(), " ")));
+}
 
 void protect_credentials(std::span<Request> requests, const SharedReading& reading,
                          const std::string& place) {

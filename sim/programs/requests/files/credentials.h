@@ -17,4 +17,7 @@ namespace seedbed::examples::files {
 void protect_credentials(std::span<Request> requests, const SharedReading& reading,
                          const std::string& place);
 
+// Gives one request those values, and protects nothing.
+void give_secrets_of_project(Request& request, const SharedReading& reading);
+
 }  // namespace seedbed::examples::files

@@ -4,61 +4,33 @@
 
 #include <algorithm>
 #include <charconv>
-#include <utility>
 
-#include "sim/core/hash.h"
 #include "sim/core/strings.h"
 #include "sim/history/formats/utf8.h"
 #include "sim/programs/requests/files/cmd_words.h"
 #include "sim/programs/requests/files/curl_options.h"
-#include "sim/programs/requests/files/dynamic_values.h"
-#include "sim/programs/requests/files/selections.h"
 #include "sim/programs/requests/files/texts.h"
 
 namespace seedbed::examples::files {
 namespace {
 
-using ShellWords = std::vector<std::string>;
-
-constexpr size_t kMaxShellDepth = 16;
 constexpr size_t kMaxLookAhead = 4096;
 
-bool is_shell_name_character(char c) { return is_letter_or_digit(c) || c == '_'; }
-
 std::string_view leading_shell_name(std::string_view text) {
-  return {text.begin(), std::ranges::find_if_not(text, is_shell_name_character)};
+  const auto is_of_name = [](char c) { return is_letter_or_digit(c) || c == '_'; };
+  return {text.begin(), std::ranges::find_if_not(text, is_of_name)};
 }
 
-bool begins_assignment(std::string_view text) {
-  const std::string_view name = leading_shell_name(text);
-  return !name.empty() && !is_digit(name[0]) && text.substr(name.size()).starts_with('=');
-}
-
-bool is_curl(std::string_view word) { return is_among(after_last(word, "/"), "curl curl.exe"); }
-
-// False for a sentence such as "curl is all you need".
-bool begins_curl_command(std::string_view text) {
-  const std::string_view next = before(without_blanks(after(text, " \t")), " \t");
-  const bool is_plain_word = !next.empty() && std::ranges::all_of(next, is_letter) &&
-                             next != "localhost" && next != ascii_upper(next);
-  return is_curl(before(text, " \t")) && !is_plain_word;
-}
-
-// Where the first command of interest begins in `line`. The rest of a README is prose, whose
-// apostrophes are no quotes.
-size_t start_of_command(std::string_view line) {
-  constexpr std::string_view kLeadingWords =
-      "$ > % ! ❯ export local readonly sudo time exec if then else do while until";
-  std::string_view rest = without_blanks(line);
-  while (is_among(before(rest, " \t"), kLeadingWords)) rest = without_blanks(after(rest, " \t"));
-  if (rest.empty() || rest.starts_with('#')) return std::string_view::npos;
-  const bool pipes_text = is_among(before(rest, " "), "echo cat") && contains(rest, "| curl ");
-  if (begins_assignment(rest) || begins_curl_command(rest) || pipes_text)
-    return static_cast<size_t>(rest.data() - line.data());
-  for (size_t at = 0; (at = line.find("curl ", at)) != std::string_view::npos; ++at) {
-    const size_t previous = at == 0 ? at : line.find_last_not_of(" \t", at - 1);
-    if (previous < at && contains("`(;&|$>", line[previous]) &&
-        begins_curl_command(line.substr(at, kMaxLookAhead)))
+// Where the word curl begins a command in `line`. It does not in "curl is all you need".
+size_t start_of_curl(std::string_view line) {
+  for (size_t at = 0; (at = line.find("curl", at)) != std::string_view::npos; ++at) {
+    const std::string_view rest = line.substr(at, kMaxLookAhead);
+    const std::string_view next = before(without_blanks(after(rest, " \t")), " \t");
+    const bool is_prose = next.empty() || contains("&|(-", next.back()) ||
+                          (next != "localhost" && next != ascii_upper(next) && is_letter(next[0]) &&
+                           before(next, "/:") == next);
+    if (is_among(before(rest, " \t"), "curl curl.exe") && !is_prose &&
+        (at == 0 || contains(" \t`(;&|$>/", line[at - 1])))
       return at;
   }
   return std::string_view::npos;
@@ -88,25 +60,20 @@ void take_ansi_escape(std::string_view& text, std::string& word) {
   text.remove_prefix(static_cast<size_t>(end - text.data()));
 }
 
-// What a command prints: a part of a reply, a known text, or something unknown.
-struct ShellOutput {
-  std::optional<size_t> request = {};
-  std::string path = {};  // within that reply
-  std::optional<std::string> text = {};
-};
-
-class ShellReader {
+class CurlReader {
  public:
-  ShellReader(std::string_view text, size_t first_line, RequestFile& file)
+  CurlReader(std::string_view text, size_t first_line, RequestFile& file)
       : rest_(text), counted_(text.data()), line_(first_line), file_(file) {}
 
   void read() {
-    while (!rest_.empty()) {
-      const std::string_view text = before(rest_, "\n");
-      const size_t start = start_of_command(text);
-      rest_.remove_prefix(std::min(start, text.size()));
-      if (start < text.size()) read_list(start > 0 && text[start - 1] == '`' ? '`' : ')');
-      rest_ = after(rest_, "\n");
+    for (; !rest_.empty(); rest_ = after(rest_, "\n")) {
+      if (without_blanks(before(rest_, "\n")).starts_with('#')) continue;
+      read_assignment();
+      for (size_t at = 0; (at = start_of_curl(before(rest_, "\n"))) != std::string_view::npos;) {
+        const std::string_view lead = rest_.substr(0, at);
+        rest_.remove_prefix(at);
+        read_command(lead);
+      }
     }
   }
 
@@ -131,7 +98,7 @@ class ShellReader {
 
   // Blanks after the backslash are a slip of copying. PowerShell has a backtick in its place.
   bool take_continuation() {
-    if (!rest_.starts_with('\\') && (closing_ == '`' || !rest_.starts_with('`'))) return false;
+    if (!rest_.starts_with('\\') && (is_inline_ || !rest_.starts_with('`'))) return false;
     const size_t end = rest_.find_first_not_of(" \t", 1);
     if (end == std::string_view::npos || rest_[end] != '\n') return false;
     rest_.remove_prefix(end + 1);
@@ -144,97 +111,53 @@ class ShellReader {
     }
   }
 
-  // Reads commands up to `closing` or the end of the line, and leaves that character.
-  ShellOutput read_list(char closing) {
-    if (++depth_ > kMaxShellDepth) file_.refuse(line(), "the commands are nested too deeply");
-    const char outer = std::exchange(closing_, closing);
-    ShellOutput output = read_command({});
-    while (!rest_.empty() && rest_[0] != closing && (rest_[0] != '\n' || depth_ > 1)) {
-      if (take("||") || take("&&") || take_character() != '|') {
-        ShellOutput next = read_command({});
-        if (next.request) output = std::move(next);
-      } else {
-        skip_blanks();
-        take("\n");
-        output = read_command(output);
-      }
+  // A value that needs a shell makes the variable a placeholder.
+  void read_assignment() {
+    is_inline_ = false;
+    while (take(" ") || take("\t") || take("$ ") || take("export ")) {
     }
-    closing_ = outer;
-    --depth_;
-    return output;
+    const std::string name(leading_shell_name(rest_));
+    const std::string_view value = before(rest_.substr(name.size()), "\n");
+    if (name.empty() || !value.starts_with('=')) return;
+    variables_.erase(name);
+    if (contains(value, "$(") || contains(value, '`')) return;
+    rest_.remove_prefix(name.size() + 1);
+    obstacle_.clear();
+    std::string word = read_word();
+    if (obstacle_.empty()) variables_[name] = std::move(word);
   }
 
-  bool is_at_end_of_command() const {
-    return rest_.empty() || contains("\n;|&", rest_[0]) || rest_[0] == closing_;
-  }
-
-  ShellOutput read_command(const ShellOutput& input) {
-    skip_blanks();
-    CurlContext context{.line = line(), .input = input.text};
-    const std::string_view head =
-        rest_.starts_with("curl") ? before(rest_.substr(0, kMaxLookAhead), "\n") : "";
-    file_.spend(head.size(), context.line);
-    if (is_for_cmd(head)) return output_of(take_cmd_words(rest_), context, input);
-    ShellWords words;
+  // `lead` is what precedes the command in its line.
+  void read_command(std::string_view lead) {
+    const size_t first = line();
+    const std::string_view head = before(rest_.substr(0, kMaxLookAhead), "\n");
+    file_.spend(before(rest_, "\n").size(), first);
+    is_inline_ = std::ranges::count(lead, '`') % 2 == 1;
+    obstacle_ = contains(lead, "echo ") || contains(lead, " do ") ? "a command before curl" : "";
+    std::vector<std::string> words;
+    if (is_for_cmd(head)) words = take_cmd_words(rest_);
     for (; !is_at_end_of_command(); skip_blanks()) {
       if (rest_[0] == '#') {
         rest_.remove_prefix(before(rest_, "\n").size());
-      } else if (words.empty() && begins_assignment(rest_)) {
-        read_assignment();
-      } else if (take("<<<")) {
-        skip_blanks();
-        context.input = read_word();
-      } else if (take("<<")) {
-        context.input = read_here_document();
-      } else if (take("2>") || take("1>") || take(">") || take("< ")) {
+      } else if (take("2>") || take("1>") || take(">")) {
         while (take(">") || take("&") || take(" ")) {
         }
         read_word();
       } else {
-        add_word(words);
+        if (rest_[0] == '<' && placeholder_length() == 0) obstacle_ = "a redirected input";
+        const bool may_be_split = rest_[0] == '$';
+        words.push_back(read_word());
+        if (may_be_split && words.back().starts_with('-')) obstacle_ = "options in a variable";
       }
     }
-    return output_of(words, context, input);
+    if (!obstacle_.empty())
+      obstacle_ =
+          fmt::format("it has {}, which needs a shell. Put it into a script *.sh", obstacle_);
+    add_curl_request(std::span(words).subspan(1), first, obstacle_, file_);
   }
 
-  void add_word(ShellWords& words) {
-    const bool may_be_split = rest_[0] == '$';
-    std::string word = read_word();
-    if (may_be_split && (word.starts_with('-') || word.starts_with("curl "))) {
-      for (std::string& part : split_words(word, " \t")) words.push_back(std::move(part));
-    } else if (!words.empty() || !is_among(word, "export local if then else do ! sudo time")) {
-      words.push_back(std::move(word));
-    }
-  }
-
-  void read_assignment() {
-    assigned_name_ = before(rest_, "=");
-    const std::string name = assigned_name_;
-    rest_ = after(rest_, "=");
-    std::string value = read_word();
-    variables_[name] = std::move(value);
-    assigned_name_.clear();
-  }
-
-  // The rest of the command's own line is skipped.
-  std::string read_here_document() {
-    const size_t first = line();
-    take("-");
-    skip_blanks();
-    const bool is_literal = rest_.starts_with('\'') || rest_.starts_with('"');
-    const std::string mark = read_word();
-    const std::string_view tail = before(rest_, "\n");
-    if (contains(tail, "curl ") || contains(tail, "://") || without_blanks(tail).ends_with('\\'))
-      file_.refuse(first, "a here-document must be the last word of its curl command");
-    std::string text;
-    for (rest_ = after(rest_, "\n"); without_blanks(before(rest_, "\n")) != mark;) {
-      if (rest_.empty()) file_.refuse(first, fmt::format("the here-document lacks its {}", mark));
-      while (!rest_.empty() && rest_[0] != '\n')
-        text += !is_literal && rest_[0] == '$' ? read_dollar() : std::string(1, take_character());
-      if (take("\n")) text += '\n';
-    }
-    rest_.remove_prefix(before(rest_, "\n").size());
-    return text;
+  bool is_at_end_of_command() const {
+    return rest_.empty() || contains("\n;|&)", rest_[0]) || (is_inline_ && rest_[0] == '`');
   }
 
   // People leave the & of a query and a <placeholder> unquoted, which a shell would not accept.
@@ -252,7 +175,7 @@ class ShellReader {
       } else if (rest_[0] == '$') {
         word += read_dollar();
       } else if (take("`")) {
-        word += read_substitution('`');
+        obstacle_ = "a command within it";
       } else if (const size_t length = placeholder_length(); length > 0) {
         word += rest_.substr(0, length);
         rest_.remove_prefix(length);
@@ -292,82 +215,26 @@ class ShellReader {
 
   std::string read_dollar() {
     take("$");
-    if (take("(")) return read_substitution(')');
+    if (take("(")) {
+      obstacle_ = "a command within it";
+      rest_.remove_prefix(before(rest_, ")\n").size());
+      take(")");
+      return variable("command");
+    }
     const bool has_braces = take("{");
     const std::string name(leading_shell_name(rest_));
     rest_.remove_prefix(name.size());
-    if (name.empty()) return has_braces ? "${" : "$";
-    std::optional<std::string> value;
+    if (name.empty() && !has_braces) return "$";
+    std::string value = variable(name);
+    if (has_braces && take(":-") && !contains(before(rest_, "}\n"), '$')) {
+      value = before(rest_, "}\n");
+      rest_.remove_prefix(value.size());
+    }
+    if ((has_braces && !take("}")) || name == "RANDOM") obstacle_ = "a value that a shell computes";
     if (file_.shared.made_up_secrets.contains(name)) value = file_.shared.made_up_secrets.at(name);
     if (variables_.contains(name)) value = variables_.at(name);
-    if (name == "RANDOM") value = dynamic_value("$randomInt 0 32768", place());
-    if (has_braces) {
-      const bool has_default = take(":-") || take("-") || take(":=");
-      const std::string otherwise = read_until_brace();
-      if (has_default && !value && !otherwise.empty()) value = otherwise;
-    }
-    file_.spend(value.value_or("").size(), line());
-    return value.value_or(variable(name));
-  }
-
-  std::string read_until_brace() {
-    if (++depth_ > kMaxShellDepth) file_.refuse(line(), "the variables are nested too deeply");
-    std::string text;
-    while (!rest_.empty() && rest_[0] != '\n' && !take("}"))
-      text += rest_[0] == '$' ? read_dollar() : std::string(1, take_character());
-    --depth_;
-    return std::string(without_blanks(text, "\"'"));
-  }
-
-  std::string read_substitution(char closing) {
-    const size_t first = line();
-    const std::string name = std::exchange(assigned_name_, "");
-    const ShellOutput output = read_list(closing);
-    if (rest_.empty())
-      file_.refuse(first, fmt::format("the command lacks its closing {}", closing));
-    take_character();
-    if (output.text) return std::string(without_blanks(*output.text, "\n"));
-    const std::string wanted = name.empty() ? last_key(output.path) : name;
-    const std::optional<std::string> selection = json_selection(output.path);
-    if (!output.request || !selection) return variable(wanted);
-    std::string captured = file_.capture(*output.request, wanted, *selection);
-    captured_[captured] = output;
-    return captured;
-  }
-
-  uint64_t place() { return mix(hash_bytes(file_.name()), mix(line(), rest_.size())); }
-
-  ShellOutput output_of_text(const std::string& text) const {
-    const auto found = captured_.find(text);
-    return found == captured_.end() ? ShellOutput{.text = text} : found->second;
-  }
-
-  ShellOutput output_of(const ShellWords& words, const CurlContext& context, ShellOutput input) {
-    if (words.empty()) return {};
-    const std::string& program = words[0];
-    if (is_curl(program)) {
-      const size_t known = file_.requests.size();
-      add_curl_request(std::span(words).subspan(1), context, file_);
-      if (file_.requests.size() == known) return {};
-      return {.request = file_.requests.size() - 1};
-    }
-    if (context.input) input = output_of_text(*context.input);
-    if (program == "echo" || program == "printf") return output_of_text(words.back());
-    if (program == "uuidgen") return {.text = dynamic_value("$uuid", place())};
-    if (program == "date")
-      return {.text = dynamic_value(contains(words.back(), "%s") ? "$timestamp" : "$datetime",
-                                    place())};
-    if (program == "cat" && words.size() == 2)
-      return {.text = file_.read_beside(words[1], context.line)};
-    if (is_among(program, "cat tr tee xargs")) return input;
-    const auto filter =
-        std::ranges::find_if(words, [](const auto& one) { return one.starts_with('.'); });
-    if (program != "jq" || !input.request || filter == words.end()) return {};
-    for (const std::string& step : split(filter->substr(0, filter->find("//")), '|')) {
-      if (without_blanks(step) != ".") input.path += without_blanks(step);
-    }
-    file_.spend(input.path.size(), context.line);
-    return input;
+    file_.spend(value.size(), line());
+    return value;
   }
 
   std::string_view rest_;
@@ -375,16 +242,20 @@ class ShellReader {
   size_t line_;
   RequestFile& file_;
   Variables variables_;
-  std::map<std::string, ShellOutput> captured_;  // by "{{name}}"
-  std::string assigned_name_;                    // of the variable whose value is being read
-  char closing_ = ')';                           // of the present list of commands
-  size_t depth_ = 0;
+  bool is_inline_ = false;  // the command lies between backticks
+  std::string obstacle_;    // what the command has that needs a shell
 };
 
 }  // namespace
 
+bool has_curl_command(std::string_view text) {
+  return std::ranges::any_of(split(text, '\n'), [](const std::string& line) {
+    return start_of_curl(line) != std::string::npos;
+  });
+}
+
 void read_curl_file(std::string_view text, RequestFile& file, size_t first_line) {
-  ShellReader(text, first_line, file).read();
+  CurlReader(text, first_line, file).read();
 }
 
 }  // namespace seedbed::examples::files

@@ -15,18 +15,23 @@
 namespace seedbed::examples::files {
 namespace {
 
-// All other options are taken to have no argument.
-constexpr std::string_view kLettersWithArgument = "ACDEFHKPQTUXYbcdemortuwxyz";
-constexpr std::string_view kOptionsWithArgument =
+// These change no request. Any option that is in no list leaves its request out.
+constexpr std::string_view kIdleLetters = "#0146NOJSZfijklnqsvDEYcmowxyU";
+constexpr std::string_view kIdleSwitches =
+    "silent show-error fail fail-with-body include show-headers verbose insecure compressed "
+    "no-buffer no-progress-meter progress-bar remote-name remote-header-name http1.0 http1.1 http2 "
+    "ipv4 ipv6 basic path-as-is retry-connrefused retry-all-errors create-dirs ssl-no-revoke";
+constexpr std::string_view kIdleOptions =
+    "cookie-jar output output-dir write-out dump-header max-time connect-timeout retry retry-delay "
+    "retry-max-time max-redirs max-filesize limit-rate cacert capath cert key proxy noproxy "
+    "resolve "
+    "stderr trace trace-ascii";
+constexpr std::string_view kSwitches = "get head globoff location location-trusted version help";
+constexpr std::string_view kOptions =
     "request header data data-raw data-ascii data-binary data-urlencode json form form-string user "
-    "cookie cookie-jar url url-query user-agent referer upload-file oauth2-bearer output "
-    "output-dir write-out dump-header max-time connect-timeout retry retry-delay retry-max-time "
-    "max-redirs max-filesize limit-rate cacert capath cert cert-type key key-type pass ciphers "
-    "proxy proxy-user proxy-header noproxy resolve connect-to interface range config stderr trace "
-    "trace-ascii unix-socket keepalive-time expect100-timeout speed-limit speed-time time-cond "
-    "continue-at proto proto-redir proto-default tls-max netrc-file aws-sigv4 variable rate "
-    "local-port parallel-max request-target etag-save etag-compare pinnedpubkey socks5";
-constexpr std::array<std::pair<char, std::string_view>, 14> kLongNames{{{'X', "request"},
+    "cookie url url-query user-agent referer upload-file oauth2-bearer";
+constexpr std::string_view kLettersWithArgument = "ACDEFHKPQTUXYbcdemortuwxyz";
+constexpr std::array<std::pair<char, std::string_view>, 15> kLongNames{{{'X', "request"},
                                                                         {'L', "location"},
                                                                         {'H', "header"},
                                                                         {'d', "data"},
@@ -37,6 +42,7 @@ constexpr std::array<std::pair<char, std::string_view>, 14> kLongNames{{{'X', "r
                                                                         {'e', "referer"},
                                                                         {'T', "upload-file"},
                                                                         {'G', "get"},
+                                                                        {'g', "globoff"},
                                                                         {'I', "head"},
                                                                         {'V', "version"},
                                                                         {'h', "help"}}};
@@ -58,19 +64,22 @@ std::string type_of_upload(std::string_view path) {
 
 class CurlCommand {
  public:
-  CurlCommand(const CurlContext& context, RequestFile& file) : context_(context), file_(file) {}
+  CurlCommand(size_t line, std::string obstacle, RequestFile& file)
+      : line_(line), file_(file), obstacle_(std::move(obstacle)) {}
 
   void read(std::span<const std::string> words) {
     for (size_t i = 0; i < words.size(); ++i) {
       const std::string& word = words[i];
       const auto next = [&]() -> const std::string& {
         if (++i == words.size())
-          file_.refuse(context_.line, fmt::format("curl's option {} needs a value", word));
+          file_.refuse(line_, fmt::format("curl's option {} needs a value", word));
         return words[i];
       };
       if (word.starts_with("--")) {
         const std::string_view name = before(std::string_view(word).substr(2), "=");
-        const bool has_argument = is_among(name, kOptionsWithArgument);
+        const bool has_argument = is_among(name, kOptions) || is_among(name, kIdleOptions);
+        if (!has_argument && !is_among(name, kSwitches) && !is_among(name, kIdleSwitches))
+          not_understood("the option --" + std::string(name));
         apply(name, !has_argument || contains(word, '=') ? after(word, "=") : next());
       } else if (word.starts_with('-')) {
         const size_t last = std::min(word.find_first_of(kLettersWithArgument), word.size());
@@ -79,17 +88,19 @@ class CurlCommand {
         apply(long_name(word[last]), last + 1 < word.size() ? word.substr(last + 1) : next());
       } else if (may_be_url(word)) {
         urls_.push_back(word);
+      } else if (!word.empty()) {
+        not_understood(fmt::format("its word number {}", i + 1));
       }
     }
   }
 
   void finish() {
     if (urls_.empty() && (!method_.empty() || !data_.empty() || !request_.header().empty()))
-      file_.refuse(context_.line,
-                   "the curl command has no URL: does a line before it lack its \\?");
+      return file_.leave_out(line_, "it has no URL: does one of its lines lack its \\?");
     if (urls_.empty()) return;
-    if (!absent_file_.empty())
-      return file_.leave_out(context_.line, "there is no file " + absent_file_);
+    for (std::string& url : urls_) resolve_globbing(url);
+    if (!obstacle_.empty())
+      return file_.add({.line = line_, .url = urls_.back(), .obstacle = obstacle_});
     if (sends_data_in_query_) query_.insert(query_.end(), data_.begin(), data_.end());
     if (sends_data_in_query_) data_.clear();
     if (!data_.empty()) {
@@ -102,24 +113,42 @@ class CurlCommand {
     if (!cookies_.empty()) add_default("Cookie", join_with(cookies_, "; "));
     if (implied_method_.empty()) implied_method_ = data_.empty() && parts_.empty() ? "GET" : "POST";
     request_.set_method(method_.empty() ? implied_method_ : method_);
-    if (!is_token(request_.method()))
-      return file_.leave_out(context_.line, "its method is not known before the script runs");
+    if (!is_token(request_.method())) return file_.leave_out(line_, "its method is a placeholder");
     for (std::string& url : urls_) {
       if (!query_.empty()) url += (contains(url, '?') ? "&" : "?") + join_with(query_, "&");
-      file_.spend(request_.ByteSizeLong() + url.size(), context_.line);
-      file_.add({.line = context_.line, .url = url, .request = request_});
+      file_.spend(request_.ByteSizeLong() + url.size(), line_);
+      file_.add({.line = line_, .url = url, .request = request_});
     }
   }
 
  private:
-  static std::string_view long_name(char letter) {
+  void not_understood(std::string_view what) {
+    if (obstacle_.empty())
+      obstacle_ = fmt::format("only curl itself understands {}. Put it into a script *.sh", what);
+  }
+
+  // Browsers escape the brackets of a URL, since curl makes several URLs of [1-3] and {a,b}.
+  void resolve_globbing(std::string& url) {
+    for (size_t at = 0; has_globbing_ && at + 1 < url.size(); ++at) {
+      const std::string_view inner = before(std::string_view(url).substr(at + 1, 64), "]}");
+      const bool is_range = url[at] == '[' && contains(inner, '-') &&
+                            (is_digit(inner[0]) || before(inner, "-").size() == 1);
+      if (is_range || (url[at] == '{' && contains(inner, ','))) not_understood("a set of URLs");
+      if (url[at] == '\\' && contains("[]{}", url[at + 1])) url.erase(at, 1);
+    }
+  }
+
+  std::string_view long_name(char letter) {
     const auto* const found =
         std::ranges::find_if(kLongNames, [&](const auto& one) { return one.first == letter; });
-    return found == kLongNames.end() ? "" : found->second;
+    if (found != kLongNames.end()) return found->second;
+    if (!contains(kIdleLetters, letter)) not_understood(fmt::format("the option -{}", letter));
+    return "";
   }
 
   void apply(std::string_view name, std::string_view value) {
     if (name == "request") method_ = ascii_upper(value);
+    if (name == "globoff") has_globbing_ = false;
     if (name == "head") implied_method_ = "HEAD";
     if (name == "get") sends_data_in_query_ = true;
     if (is_among(name, "location location-trusted")) request_.set_follows_redirects(true);
@@ -154,10 +183,10 @@ class CurlCommand {
     const std::string_view name = without_blanks(before(text, ":;"));
     if (text.starts_with('@') || text.starts_with("{{") || !contains(text, ':') ||
         text.starts_with(':')) {
-      if (text.ends_with(';') && is_token(name)) add_header(*request_.mutable_header(), name, "");
-      return;
+      if (!text.ends_with(';') || !is_token(name)) return not_understood("one of its headers");
+      return add_header(*request_.mutable_header(), name, "");
     }
-    if (!is_token(name)) file_.refuse(context_.line, "expected a header such as -H 'Name: value'");
+    if (!is_token(name)) return not_understood("one of its headers");
     stated_.insert(ascii_lower(name));
     if (defaults_.erase(ascii_lower(name)) > 0)
       remove_headers(*request_.mutable_header(), ascii_lower(name));
@@ -207,14 +236,13 @@ class CurlCommand {
   }
 
   std::string content_of(std::string_view path) {
-    const std::optional<std::string> content =
-        path == "-" ? context_.input : file_.read_beside(path, context_.line);
-    if (!content) absent_file_ = path == "-" ? "or text for its standard input" : path;
-    if (content && path == "-") file_.spend(content->size(), context_.line);
+    const std::optional<std::string> content = file_.read_beside(path, line_);
+    if (path == "-") not_understood("its standard input");
+    if (!content && obstacle_.empty()) obstacle_ = fmt::format("there is no file {}", path);
     return content.value_or("");
   }
 
-  const CurlContext& context_;
+  size_t line_;
   RequestFile& file_;
   Request request_;
   std::string method_;
@@ -226,16 +254,17 @@ class CurlCommand {
   std::vector<FormPart> parts_;
   std::set<std::string> stated_;    // the names of the headers of -H, in small letters
   std::set<std::string> defaults_;  // and of those that other options have added
-  std::string absent_file_;
+  std::string obstacle_;            // why the request is left out
+  bool has_globbing_ = true;
   bool is_json_ = false;
   bool sends_data_in_query_ = false;
 };
 
 }  // namespace
 
-void add_curl_request(std::span<const std::string> arguments, const CurlContext& context,
+void add_curl_request(std::span<const std::string> arguments, size_t line, std::string obstacle,
                       RequestFile& file) {
-  CurlCommand command(context, file);
+  CurlCommand command(line, std::move(obstacle), file);
   command.read(arguments);
   command.finish();
 }

@@ -1,9 +1,8 @@
 // What the options of curl make of a request.
 //
-//   add_curl_request({"-u", "ann:pw", "--json", "{}", "localhost:8000/a"}, {.line = 3}, file);
+//   add_curl_request({"-u", "ann:pw", "--json", "{}", "localhost:8000/a"}, 3, "", file);
 #pragma once
 
-#include <optional>
 #include <span>
 #include <string>
 
@@ -11,14 +10,9 @@
 
 namespace seedbed::examples::files {
 
-struct CurlContext {
-  size_t line = 0;
-  std::optional<std::string> input = {};  // for "@-"
-};
-
-// Adds a request for each URL among the `arguments`. Prose such as "curl is a tool" has none. A
-// request whose data is in an absent file is left out. Throws ConfigError.
-void add_curl_request(std::span<const std::string> arguments, const CurlContext& context,
+// Adds a request for each URL among the `arguments`. Prose such as "curl is a tool" has none. The
+// request gets `obstacle`, or one for an absent file or an unknown option. Throws ConfigError.
+void add_curl_request(std::span<const std::string> arguments, size_t line, std::string obstacle,
                       RequestFile& file);
 
 }  // namespace seedbed::examples::files

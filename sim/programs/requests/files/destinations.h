@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "sim/programs/plan/examples.pb.h"
-#include "sim/programs/requests/files/service_ports.h"
+#include "sim/programs/plan/service_ports.h"
 #include "sim/run/scenario.h"
 
 namespace seedbed::examples::files {

@@ -17,10 +17,10 @@ namespace {
 
 using CallWords = std::vector<std::string>;
 
-constexpr int64_t kSecondsOfDay = 86'400;
-constexpr int64_t kFirstMoment = 1'893'456'000;  // 2030-01-01, so that a deadline has not passed
+constexpr int kYearOfNow = 2030;  // so that a deadline has not passed
 
-int64_t number_argument(const CallWords& words, size_t index, int32_t otherwise) {
+template <class Number>
+Number number_argument(const CallWords& words, size_t index, Number otherwise) {
   if (index >= words.size()) return otherwise;
   const std::string& word = words[index];
   std::from_chars(word.data(), word.data() + word.size(), otherwise);
@@ -43,46 +43,68 @@ std::string drawn_uuid(uint64_t place) {
   return text;
 }
 
-// The call may end in an offset such as "-3 d".
-time_t drawn_moment(const CallWords& words, uint64_t place) {
-  constexpr std::string_view kUnits = "smhdwMy";
-  constexpr std::array<int64_t, 7> kSeconds{
-      1, 60, 3600, kSecondsOfDay, 7 * kSecondsOfDay, 30 * kSecondsOfDay, 365 * kSecondsOfDay};
-  const size_t unit = words.size() > 2 ? kUnits.find(words.back()) : std::string_view::npos;
-  const int64_t offset =
-      unit < kSeconds.size() ? number_argument(words, words.size() - 2, 0) * kSeconds[unit] : 0;
-  return kFirstMoment + static_cast<int64_t>(place % kSecondsOfDay) +
-         std::clamp(offset, -kFirstMoment, kFirstMoment);
+// Noon on 1 January, moved by the offset in which the call may end, such as "-3 d".
+tm moment_of(const CallWords& words) {
+  constexpr int kMaxOffset = 100'000'000;
+  const std::string unit = words.size() > 2 ? words.back() : "";
+  const auto in = [&](std::string_view name) {
+    return unit == name
+               ? std::clamp(number_argument(words, words.size() - 2, 0), -kMaxOffset, kMaxOffset)
+               : 0;
+  };
+  tm parts{.tm_sec = in("s") + in("ms") / 1000,
+           .tm_min = in("m"),
+           .tm_hour = 12 + in("h"),
+           .tm_mday = 1 + in("d") + 7 * in("w"),
+           .tm_mon = in("M") + 3 * in("Q"),
+           .tm_year = kYearOfNow - 1900 + in("y")};
+  timegm(&parts);  // carries over
+  return parts;
 }
 
-// A format of the user's is that of Day.js or of .NET.
-std::string formatted_moment(std::string_view call, time_t moment) {
-  tm parts{};
-  gmtime_r(&moment, &parts);
-  const auto printed = [&](const char* format) {
-    std::array<char, 64> text{};
-    return std::string(text.data(), strftime(text.data(), text.size(), format, &parts));
-  };
-  if (contains(call, "rfc1123")) return printed("%a, %d %b %Y %H:%M:%S GMT");
-  std::string_view format = before(after(call, "\"'"), "\"'");
-  if (format.empty()) return printed("%Y-%m-%dT%H:%M:%S.000Z");
-  constexpr std::array<std::pair<std::string_view, const char*>, 9> kFields{{{"YYYY", "%Y"},
-                                                                             {"yyyy", "%Y"},
-                                                                             {"MM", "%m"},
-                                                                             {"DD", "%d"},
-                                                                             {"dd", "%d"},
-                                                                             {"HH", "%H"},
-                                                                             {"mm", "%M"},
-                                                                             {"ss", "%S"},
-                                                                             {"SSS", "000"}}};
-  std::string text;
+// The runs of one letter in the formats of Day.js and of .NET, as strftime() spells them.
+constexpr std::string_view kCommonFields =
+    "M=%-m MM=%m MMM=%b MMMM=%B ddd=%a dddd=%A H=%-H HH=%H h=%-I hh=%I m=%-M mm=%M s=%-S ss=%S ";
+constexpr std::string_view kFieldsOfDayJs =
+    "YY=%y YYYY=%Y D=%-d DD=%d d=%w SSS=000 Z=+00:00 ZZ=+0000 A=%p a=%P T=T ";
+constexpr std::string_view kFieldsOfDotNet =
+    "yy=%y yyyy=%Y d=%-d dd=%d f=0 ff=00 fff=000 K=Z zzz=+00:00 tt=%p T=T Z=Z ";
+
+// Nothing if the format has an unknown letter.
+std::optional<std::string> format_for_strftime(std::string_view format) {
+  const bool is_of_dot_net =
+      contains(format, "yy") || (contains(format, "dd") && !contains(format, 'D'));
+  const std::string fields =
+      fmt::format(" {}{}", kCommonFields, is_of_dot_net ? kFieldsOfDotNet : kFieldsOfDayJs);
+  std::string result;
   while (!format.empty()) {
-    const auto* const field = std::ranges::find_if(
-        kFields, [&](const auto& one) { return format.starts_with(one.first); });
-    text += field == kFields.end() ? std::string(1, format[0]) : printed(field->second);
-    format.remove_prefix(field == kFields.end() ? 1 : field->first.size());
+    std::string_view run = format.substr(0, 1);
+    if (is_letter(format[0])) {
+      run = format.substr(0, format.find_first_not_of(format[0]));
+      const size_t at = fields.find(fmt::format(" {}=", run));
+      if (at == std::string::npos) return std::nullopt;
+      result += before(std::string_view(fields).substr(at + run.size() + 2), " ");
+    } else if (format[0] == (is_of_dot_net ? '\'' : '[')) {
+      const std::string_view literal = before(format.substr(1), is_of_dot_net ? "'" : "]");
+      if (contains(literal, '%')) return std::nullopt;
+      result += literal;
+      run = format.substr(0, literal.size() + 2);
+    } else {
+      result += run == "%" ? "%%" : run;
+    }
+    format.remove_prefix(run.size());
   }
-  return text;
+  return result;
+}
+
+std::optional<std::string> formatted_moment(std::string_view call, const tm& moment) {
+  std::optional<std::string> format =
+      contains(call, "rfc1123") ? "%a, %d %b %Y %H:%M:%S GMT" : "%Y-%m-%dT%H:%M:%S.000Z";
+  if (const size_t quote = call.find_first_of("\"'"); quote != std::string_view::npos)
+    format = format_for_strftime(before(call.substr(quote + 1), call.substr(quote, 1)));
+  if (!format) return std::nullopt;
+  std::array<char, 1024> text{};
+  return std::string(text.data(), strftime(text.data(), text.size(), format->c_str(), &moment));
 }
 
 }  // namespace
@@ -91,17 +113,25 @@ std::optional<std::string> dynamic_value(std::string_view call, uint64_t place) 
   constexpr std::string_view kLetters = "abcdefghijklmnopqrstuvwxyz";
   const CallWords words = split_words(call, " \t(),");
   const std::string name = words.empty() ? "" : ascii_lower(words[0]);
-  if (name == "$timestamp") return std::to_string(drawn_moment(words, place));
+  if (tm moment = moment_of(words); name == "$timestamp") return std::to_string(timegm(&moment));
   if (is_among(name, "$datetime $localdatetime $isotimestamp"))
-    return formatted_moment(call, drawn_moment(words, place));
+    return formatted_moment(call, moment_of(words));
   if (name == "$guid" || name.ends_with("uuid")) return drawn_uuid(place);
   if (!name.starts_with("$random")) return std::nullopt;
-  if (name.ends_with("int") || name.ends_with("integer") || name.ends_with("float")) {
+  if (name.ends_with("float") || name.ends_with("double")) {
+    const double low = words.size() > 2 ? number_argument(words, 1, 0.0) : 0;
+    const double high = number_argument(words, words.size() > 2 ? 2 : 1, 1000.0);
+    return fmt::format("{}", low + (high - low) * static_cast<double>(place % 64) / 64);
+  }
+  if (name.ends_with("int") || name.ends_with("integer") || name.ends_with("between")) {
     const int64_t low = words.size() > 2 ? number_argument(words, 1, 0) : 0;
     const int64_t high = number_argument(words, words.size() > 2 ? 2 : 1, 1000);
     const auto range = static_cast<uint64_t>(std::max<int64_t>(high - low, 1));
     return std::to_string(low + static_cast<int64_t>(place % range));
   }
+  if (contains(name, "digit") || contains(name, "number") || contains(name, "zip"))
+    return drawn_text("123456789", name.ends_with("digit") ? 1 : number_argument(words, 1, 5),
+                      place);
   if (contains(name, "email")) return drawn_text(kLetters, 8, place) + "@example.com";
   if (contains(name, "bool")) return "true";
   return drawn_text(contains(name, "hexadecimal") ? "0123456789abcdef" : kLetters,

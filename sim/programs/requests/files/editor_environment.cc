@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "sim/core/strings.h"
+#include "sim/programs/compose/env_file.h"
 #include "sim/programs/requests/files/json_text.h"
 #include "sim/programs/requests/files/texts.h"
 
@@ -46,7 +47,7 @@ std::string as_strict_json(std::string text) {
 // `member` is the key under which the file has its environments, or null if it has only those.
 Json environments_in(RequestFile& file, const std::string& name, const char* member = nullptr) {
   const std::string path = nearest_file(file, name);
-  const std::string text = clean_text(file.read_beside(path, 0).value_or(""));
+  const std::string text = file.text_beside(path, 0);
   if (without_blanks(text).empty() || (member != nullptr && !contains(text, member))) return {};
   const RequestFile source(file.path().parent_path(), path, file.shared);
   Json all = parsed_json(as_strict_json(text), source);
@@ -79,20 +80,6 @@ int suitability(const Json& environments, const std::string& name) {
          (contains(lower, "dev") ? 1 : 0);
 }
 
-Variables dotenv_variables(std::string_view text) {
-  Variables variables;
-  for (const std::string& line : split(text, '\n')) {
-    const std::string_view name = without_blanks(before(line, "="));
-    if (name.starts_with('#') || !contains(line, '=')) continue;
-    const std::string_view value = without_blanks(after(line, "="));
-    const bool is_quoted = value.starts_with('"') || value.starts_with('\'');
-    variables[std::string(after_last(name, " \t"))] =
-        is_quoted ? before(value.substr(1), value.substr(0, 1))
-                  : without_blanks(value.substr(0, value.find(" #")));
-  }
-  return variables;
-}
-
 }  // namespace
 
 EditorEnvironment environment_beside(RequestFile& file) {
@@ -122,9 +109,17 @@ EditorEnvironment environment_beside(RequestFile& file) {
       }
     }
   }
-  environment.dotenv =
-      dotenv_variables(clean_text(file.read_beside(nearest_file(file, ".env"), 0).value_or("")));
   return environment;
+}
+
+Variables dotenv_beside(RequestFile& file) {
+  const std::string path = nearest_file(file, ".env");
+  const Variables none;
+  Variables variables;
+  compose_file::Reading reading;
+  compose_file::read_env_file({.text = file.text_beside(path, 0), .name = path}, {&none}, variables,
+                              reading);
+  return variables;
 }
 
 }  // namespace seedbed::examples::files

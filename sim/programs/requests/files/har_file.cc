@@ -3,7 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cstdlib>
+#include <ctime>
 
+#include "sim/core/codes.h"
 #include "sim/core/join.h"
 #include "sim/core/strings.h"
 #include "sim/os/secrets/secret_rules.h"
@@ -114,6 +117,30 @@ Reply reply_of_entry(const Json& entry) {
   return reply;
 }
 
+// Insomnia has the parameters only in their list.
+std::string url_of(const Json& request) {
+  std::string url = text_member(request, "url");
+  if (contains(url, '?')) return url;
+  for (const Json& pair : list_member(request, "queryString")) {
+    url += fmt::format("{}{}={}", contains(url, '?') ? '&' : '?',
+                       encoded_parameter(text_member(pair, "name")),
+                       encoded_parameter(text_member(pair, "value")));
+  }
+  return url;
+}
+
+// Of a time of ISO 8601, since 1970. 0 for any other text.
+double seconds_of(const std::string& time) {
+  tm parts{};
+  const char* const fraction = strptime(time.c_str(), "%Y-%m-%dT%H:%M:%S", &parts);
+  if (fraction == nullptr) return 0;
+  char* zone = nullptr;
+  tm offset{};
+  const double rest = std::strtod(fraction - 1, &zone) - parts.tm_sec % 10;
+  strptime(zone, "%z", &offset);
+  return static_cast<double>(timegm(&parts) - offset.tm_gmtoff) + rest;
+}
+
 Request request_of_entry(const Json& entry) {
   const Json& written = member_of(entry, "request");
   Request request;
@@ -152,22 +179,18 @@ bool is_for_browser(const Json& entry, std::string_view url, const Request& requ
 
 void read_har_file(std::string_view text, RequestFile& file) {
   const Json document = parsed_json(text, file);
-  if (!member_of(member_of(document, "log"), "entries").is_array()) {
-    file.refuse(1, document.contains("item") || document.contains("resources")
-                       ? "this looks like a collection of Postman or Insomnia: export its "
-                         "requests as curl commands or as HAR"
-                       : "this JSON is no HAR file, because it has no list `log.entries`");
-  }
+  if (!member_of(member_of(document, "log"), "entries").is_array())
+    file.refuse(1, "this JSON is no HAR file, because it has no list `log.entries`");
   file.is_recording = true;
   const Json::array_t& entries = list_member(member_of(document, "log"), "entries");
-  std::vector<std::pair<std::string, size_t>> order;
+  std::vector<std::pair<double, size_t>> order;
   for (const Json& entry : entries)
-    order.emplace_back(text_member(entry, "startedDateTime"), order.size());
+    order.emplace_back(seconds_of(text_member(entry, "startedDateTime")), order.size());
   std::ranges::sort(order);
   size_t for_browser = 0;
   for (const auto& [time, index] : order) {
     WrittenRequest written{.line = index + 1,
-                           .url = text_member(member_of(entries[index], "request"), "url"),
+                           .url = url_of(member_of(entries[index], "request")),
                            .request = request_of_entry(entries[index])};
     if (written.url.empty() || !is_token(written.request.method()))
       file.refuse(0, fmt::format("entry {} has no request with a method and a URL", index + 1));

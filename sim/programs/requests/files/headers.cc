@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "sim/core/codes.h"
 #include "sim/core/strings.h"
 #include "sim/programs/requests/files/texts.h"
 

@@ -31,10 +31,10 @@ bool is_definition_line(std::string_view line) {
          std::ranges::all_of(without_blanks(before(line.substr(1), "=")), is_name_character);
 }
 
-// A handler of the reply, a file for the reply, or an earlier reply.
+// A handler of the reply, a file for the reply, an earlier reply, or an assertion of httpYac.
 bool is_about_reply(std::string_view line) {
   return line.starts_with("> {%") || line.starts_with(">{%") || line.starts_with("<> ") ||
-         line.starts_with(">> ") || line.starts_with(">>! ") ||
+         line.starts_with(">> ") || line.starts_with(">>! ") || line.starts_with("?? ") ||
          (line.starts_with("> ") && line.ends_with(".js"));
 }
 
@@ -52,9 +52,19 @@ bool is_request_line(std::string_view line) {
 }
 
 std::string_view without_version(std::string_view line) {
-  const std::string_view last = after_last(line, " \t");
-  if (last.starts_with("HTTP/")) line.remove_suffix(last.size());
-  return without_blanks(line);
+  return without_blanks(line.substr(0, std::min(line.find(" HTTP/"), line.find("\tHTTP/"))));
+}
+
+// True if more than blanks follow the object or list with which `body` begins.
+bool has_text_after_json(std::string_view body) {
+  int depth = 0;
+  for (size_t at = 0; at < body.size() && contains("{[", body[0]); ++at) {
+    if (body[at] == '"') at += json_string_length(body.substr(at)) - 1;
+    if (contains("{[", body[at])) ++depth;
+    if (contains("}]", body[at]) && --depth == 0)
+      return !without_blanks(body.substr(at + 1)).empty();
+  }
+  return false;
 }
 
 // Editors encode "user password" and "user:password".
@@ -115,11 +125,13 @@ class HttpFileReader {
     if (is_separator_line(text)) {
       name_.clear();
       follows_redirects_ = true;
+      is_disabled_ = false;
       has_request_ = false;
     } else if (is_comment_line(text)) {
-      const std::vector<std::string> words = split_words(text, "#/ \t=");
-      if (words.size() >= 2 && words[0] == "@name") name_ = words[1];
-      if (!words.empty() && words[0] == "@no-redirect") follows_redirects_ = false;
+      read_comment(split_words(text, "#/ \t="));
+    } else if (is_among(before(text, " \t"), "import run")) {
+      if (text.starts_with("run"))
+        file_.leave_out(number(), "`run` is not supported: name its file in `requests`");
     } else if (is_definition_line(text)) {
       define();
     } else if (is_about_reply(text) || text.starts_with("< ") || text.starts_with("<{%")) {
@@ -137,19 +149,29 @@ class HttpFileReader {
     ++at_;
   }
 
+  void read_comment(const std::vector<std::string>& words) {
+    if (words.empty()) return;
+    if (words.size() >= 2 && words[0] == "@name") name_ = words[1];
+    if (words[0] == "@no-redirect") follows_redirects_ = false;
+    if (words.size() == 1 && words[0] == "@disabled") {
+      is_disabled_ = true;
+    } else if (is_among(words[0], "@disabled @loop @import")) {
+      file_.warn(number(), fmt::format("Seedbed ignores this {}", words[0]));
+    }
+  }
+
   void read_script() {
+    const size_t first = number();
     const bool has_reply = has_request_ && line().starts_with('>');
     std::string script;
     if (contains(line(), "{%")) {
-      const size_t first = number();
       for (; at_ < lines_.size() && !contains(line(), "%}"); ++at_) script += lines_[at_] + '\n';
       if (at_ == lines_.size()) file_.refuse(first, "the script has no closing %}");
       script += line();
     } else if (line().ends_with(".js")) {
-      const std::string_view path = without_blanks(line().substr(1));
-      script = clean_text(file_.read_beside(path, number()).value_or(""));
+      script = file_.text_beside(without_blanks(line().substr(1)), first);
     }
-    apply_script(script, has_reply, variables_, file_);
+    apply_script(script, first, has_reply, variables_, file_);
   }
 
   void read_curl() {
@@ -167,8 +189,13 @@ class HttpFileReader {
     WrittenRequest written{.line = number()};
     Request& request = written.request;
     request.set_follows_redirects(std::exchange(follows_redirects_, true));
+    variables_.not_understood.clear();
     read_request_line(written);
     read_headers(*request.mutable_header());
+    for (const Header& header : variables_.global_headers) {
+      if (header_value(request.header(), ascii_lower(header.name())).empty())
+        *request.add_header() = header;
+    }
     const bool is_graphql =
         request.method() == "GRAPHQL" ||
         ascii_lower(header_value(request.header(), "x-request-type")) == "graphql";
@@ -179,6 +206,13 @@ class HttpFileReader {
       remove_headers(*request.mutable_header(), "x-request-type content-type");
       add_header(*request.mutable_header(), "Content-Type", "application/json");
     }
+    if (std::exchange(is_disabled_, false)) return;
+    if (!variables_.not_understood.empty()) {
+      return file_.leave_out(written.line, fmt::format("Seedbed cannot compute {{{{{}}}}}",
+                                                       variables_.not_understood));
+    }
+    if (media_type(request.header()) == "application/json" && has_text_after_json(request.body()))
+      return file_.leave_out(written.line, "text follows its JSON. Is a line ### missing?");
     if (is_among(request.method(), "WEBSOCKET GRPC"))
       return file_.leave_out(written.line, "it is no plain HTTP request");
     if (is_among(before(header_value(request.header(), "authorization"), " "),
@@ -196,6 +230,8 @@ class HttpFileReader {
         (std::ranges::all_of(first, is_letter) && text.starts_with(first) && begins_like_url(rest));
     if (has_method) text = rest;
     if (text.empty()) file_.refuse(number(), "the request has no URL");
+    if (text.starts_with("{{") && !contains(text, "}}"))
+      file_.refuse(number(), "this is a script of httpYac, which Seedbed does not run");
     if (!has_method && !begins_like_url(text)) {
       file_.refuse(number(),
                    "expected a request such as `GET http://localhost:8000/items`. A "
@@ -233,6 +269,8 @@ class HttpFileReader {
     const size_t begin = at_;
     size_t end = at_;
     for (; is_in_block() && !is_about_reply(line()); ++at_) {
+      if (line() == "{{" || line().starts_with("{{@"))
+        file_.refuse(number(), "this is a script of httpYac, which Seedbed does not run");
       if (!is_multipart && (is_request_line(lines_[at_]) || line().starts_with("HTTP/1."))) break;
       if (!line().empty() && !is_comment_line(line()) && !is_definition_line(line())) end = at_ + 1;
     }
@@ -266,7 +304,7 @@ class HttpFileReader {
     if (!bytes) file_.refuse(number(), fmt::format("there is no file {} for the body", path));
     const bool is_text = line().starts_with("<@") ||
                          is_among(ascii_lower(after_last(path, ".")), "json xml graphql");
-    return is_text ? expanded(clean_text(*bytes)) : *bytes;
+    return is_text ? expanded(plain_text(*bytes, path)) : *bytes;
   }
 
   std::vector<std::string> lines_;
@@ -275,6 +313,7 @@ class HttpFileReader {
   HttpVariables variables_;
   std::string name_;               // of the next request
   bool follows_redirects_ = true;  // of the next request; editors do by default
+  bool is_disabled_ = false;       // the next request
   bool has_request_ = false;       // the present block has added one
 };
 
@@ -288,13 +327,16 @@ bool has_http_file_line(std::string_view text) {
   return false;
 }
 
-std::string http_blocks_of_markdown(std::string_view text) {
+std::string http_blocks_of_markdown(std::string_view text, bool has_curl_commands) {
   std::string blocks;
+  bool may_begin = !has_curl_commands;
   bool is_in_block = false;
   for (const std::string& whole : split(text, '\n')) {
     const std::string_view line = without_blanks(whole);
-    is_in_block = !line.starts_with("```") &&
-                  (is_in_block || is_request_line(line) || is_definition_line(line));
+    if (line.starts_with("```")) may_begin = !has_curl_commands || line == "```http";
+    is_in_block =
+        !line.starts_with("```") &&
+        (is_in_block || (may_begin && (is_request_line(line) || is_definition_line(line))));
     blocks.append(is_in_block ? whole : "###") += '\n';
   }
   return blocks;

@@ -19,8 +19,8 @@ namespace seedbed::examples::files {
 bool has_http_file_line(std::string_view text);
 
 // The parts of a Markdown text from each request or definition up to the next fence. All lines keep
-// their numbers.
-std::string http_blocks_of_markdown(std::string_view text);
+// their numbers. Beside curl commands, such lines are headings, unless their fence says `http`.
+std::string http_blocks_of_markdown(std::string_view text, bool has_curl_commands);
 
 // Adds the requests of `text` to `file`. Throws ConfigError.
 void read_http_file(std::string_view text, RequestFile& file);

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cstdlib>
 
 #include "sim/core/hash.h"
@@ -61,6 +62,10 @@ void HttpVariables::set(const std::string& name, std::string value) {
   definitions_[name] = {.text = std::move(value), .is_final = true};
 }
 
+void HttpVariables::set_unknown(const std::string& name, size_t line) {
+  definitions_[name] = {.text = variable(name), .line = line, .is_final = true, .is_unknown = true};
+}
+
 void HttpVariables::name_last_request(const std::string& name) {
   named_requests_[name] = file_.requests.size() - 1;
 }
@@ -95,7 +100,9 @@ std::string HttpVariables::value_of(std::string_view reference, size_t line, uin
   }
   --depth_;
   if (value) return *value;
-  return variable(contains(reference, ".response.") ? last_key(reference) : reference);
+  if (contains(reference, ".response.")) return variable(last_key(reference));
+  if (!std::ranges::all_of(reference, is_name_character)) not_understood = reference;
+  return variable(reference);
 }
 
 std::string HttpVariables::value_of_call(std::string_view call, size_t line, uint64_t place) {
@@ -104,12 +111,19 @@ std::string HttpVariables::value_of_call(std::string_view call, size_t line, uin
   std::string name(without_blanks(after(call, " \t.")));
   if (function == "$shared" && environment_.shared.contains(name))
     return expanded(environment_.shared.at(name), line);
-  if (!is_among(function, "$dotenv $processEnv $env")) return variable(last_key(call));
+  if (!is_among(function, "$dotenv $processEnv $env")) {
+    // The others give tokens, which are followed like any placeholder.
+    if (!is_among(function, "$shared $auth $aadToken $aadV2Token $oidcAccessToken"))
+      not_understood = call;
+    return variable(last_key(call));
+  }
   if (name.starts_with('%')) name = value_of_name(name.substr(1), line).value_or(name.substr(1));
   if (file_.shared.made_up_secrets.contains(name)) return file_.shared.made_up_secrets.at(name);
   const char* value = std::getenv(name.c_str());
-  if (function == "$dotenv")
-    value = environment_.dotenv.contains(name) ? environment_.dotenv.at(name).c_str() : nullptr;
+  if (function == "$dotenv") {
+    if (!dotenv_) dotenv_ = dotenv_beside(file_);
+    value = dotenv_->contains(name) ? dotenv_->at(name).c_str() : nullptr;
+  }
   if (value == nullptr) return variable(name);
   file_.shared.private_values.emplace(value, name);
   return value;
@@ -120,6 +134,10 @@ std::optional<std::string> HttpVariables::value_of_name(const std::string& name,
   std::optional<std::string> value;
   if (const auto found = definitions_.find(name); found != definitions_.end()) {
     const Definition& definition = found->second;
+    if (definition.is_unknown) {
+      file_.warn(definition.line,
+                 fmt::format("Seedbed runs no JavaScript, so {} counts as undefined", name));
+    }
     value = definition.is_final ? definition.text : expanded(definition.text, definition.line);
   } else if (environment_.variables.contains(name)) {
     value = expanded(environment_.variables.at(name), line);

@@ -9,7 +9,7 @@
 namespace seedbed::examples::files {
 namespace {
 
-enum class TextKind : uint8_t { kUrl, kHeader, kBody };
+enum class TextKind : uint8_t { kUrl, kHeader, kBody, kIdsOfBody };
 
 struct Placeholder {
   std::string_view name;
@@ -34,7 +34,7 @@ Placeholder placeholder_at(std::string_view text) {
 
 // `previous` and `next` are the characters around it, and a line's end at either end of the text.
 bool is_meant_as_placeholder(TextKind kind, char sign, char previous, char next) {
-  if (kind == TextKind::kBody) {
+  if (kind == TextKind::kBody || kind == TextKind::kIdsOfBody) {
     if (sign == ':' || (sign == '{' && previous != '"' && previous != '=')) return false;
     return previous == '"' ? next == '"' : contains(": =[", previous) && contains(",&]}\n", next);
   }
@@ -49,8 +49,12 @@ std::string with_variables(std::string_view text, TextKind kind) {
     const Placeholder found =
         contains("<{$:", text[at]) ? placeholder_at(text.substr(at)) : Placeholder();
     const size_t end = at + found.length;
-    if (found.length > 0 && is_meant_as_placeholder(kind, text[at], at == 0 ? '\n' : text[at - 1],
-                                                    end == text.size() ? '\n' : text[end])) {
+    const std::string name = ascii_lower(found.name);
+    const bool is_wanted =
+        kind != TextKind::kIdsOfBody || name.ends_with("id") || name.ends_with("token");
+    if (found.length > 0 && is_wanted &&
+        is_meant_as_placeholder(kind, text[at], at == 0 ? '\n' : text[at - 1],
+                                end == text.size() ? '\n' : text[end])) {
       result += variable(found.name);
       at = end;
     } else {
@@ -72,6 +76,15 @@ bool describes_token(const Header& header) {
          is_among(token, "TOKEN ACCESS_TOKEN JWT JWT_TOKEN");
 }
 
+std::string body_with_variables(const Request& request, TextKind kind) {
+  const std::string type = media_type(request.header());
+  const bool is_graphql = contains(request.body(), "\"query\"") && contains(request.body(), '(');
+  if ((type.empty() || contains(type, "json") || contains(type, "urlencoded")) && !is_graphql &&
+      !request.body().starts_with('<'))
+    return with_variables(request.body(), kind);
+  return request.body();
+}
+
 }  // namespace
 
 void turn_placeholders_into_variables(WrittenRequest& written) {
@@ -82,11 +95,11 @@ void turn_placeholders_into_variables(WrittenRequest& written) {
     if (describes_token(header))
       header.set_value(std::string(before(header.value(), " ")) + " {{token}}");
   }
-  const std::string type = media_type(request.header());
-  const bool is_graphql = contains(request.body(), "\"query\"") && contains(request.body(), '(');
-  if ((type.empty() || contains(type, "json") || contains(type, "urlencoded")) && !is_graphql &&
-      !request.body().starts_with('<'))
-    request.set_body(with_variables(request.body(), TextKind::kBody));
+  request.set_body(body_with_variables(request, TextKind::kIdsOfBody));
+}
+
+std::string body_without_placeholders(const Request& request) {
+  return body_with_variables(request, TextKind::kBody);
 }
 
 }  // namespace seedbed::examples::files

@@ -7,7 +7,12 @@
 
 namespace seedbed::examples::files {
 
-// Changes the URL, the values of headers, and whole values in a body of JSON or a form.
+// Changes the URL and the values of headers. In a body of JSON or a form, it changes the whole
+// values that are named like an id or a token, since a service may accept any text for those.
 void turn_placeholders_into_variables(WrittenRequest& written);
+
+// The body with a variable for every whole value that looks like a placeholder. That is tried if
+// the service refuses the text as it is written.
+std::string body_without_placeholders(const Request& request);
 
 }  // namespace seedbed::examples::files

@@ -8,6 +8,7 @@
 #include <set>
 #include <utility>
 
+#include "sim/core/codes.h"
 #include "sim/core/join.h"
 #include "sim/core/strings.h"
 #include "sim/history/formats/utf8.h"
@@ -36,16 +37,6 @@ std::vector<std::string> segments_of_path(std::string_view target) {
 bool looks_like_id(std::string_view segment) {
   const bool is_version = segment.size() > 1 && segment[0] == 'v' && is_digit(segment[1]);
   return !is_version && std::ranges::any_of(segment, is_digit);
-}
-
-// "products", "product_id" and "productIds" have one stem, and "id" has an empty one.
-std::string stem_of_name(std::string_view name) {
-  const std::string lower = ascii_lower(name);
-  std::string_view stem = lower;
-  for (const std::string_view ending : {"s", "id", "_", "e", "i", "y"}) {
-    if (stem.ends_with(ending)) stem.remove_suffix(ending.size());
-  }
-  return std::string(stem);
 }
 
 bool is_name_of_id(std::string_view name) {
@@ -127,7 +118,7 @@ class RecordingLinks {
     add_fields(fields_of_body(request.body(), request.header()), used);
     const std::string_view authorization = header_value(request.header(), "authorization");
     if (authorization.starts_with("Basic "))
-      used.emplace_back("", before(from_base64(after(authorization, " ")), ":"));
+      used.emplace_back("", before(from_base64(std::string(after(authorization, " "))), ":"));
 
     std::set<size_t>& needed = needs.emplace_back();
     for (const Value& value : used) {
@@ -186,7 +177,7 @@ class RecordingLinks {
   std::map<Value, std::map<std::string, size_t>> writers_;
 };
 
-std::vector<bool> kept_requests(const std::vector<Request>& requests) {
+std::vector<bool> needed_requests(const std::vector<Request>& requests) {
   const RecordingLinks links(requests);
   std::map<std::string, size_t> examples;  // by shape
   for (size_t i = 0; i < requests.size(); ++i) {
@@ -204,6 +195,15 @@ std::vector<bool> kept_requests(const std::vector<Request>& requests) {
 
 }  // namespace
 
+std::string stem_of_name(std::string_view name) {
+  const std::string lower = ascii_lower(name);
+  std::string_view stem = lower;
+  for (const std::string_view ending : {"s", "id", "_", "e", "i", "y"}) {
+    if (stem.ends_with(ending)) stem.remove_suffix(ending.size());
+  }
+  return std::string(stem);
+}
+
 bool is_stream_or_preflight(const Request& request) {
   const Reply& reply = request.recorded();
   return reply.status() == 101 || media_type(reply.header()) == "text/event-stream" ||
@@ -218,18 +218,25 @@ void reduce_recording(std::vector<Request>& requests, std::string_view name,
     if (body.size() > kMaxKeptReplyBytes || !is_utf8(body))
       request.mutable_recorded()->clear_body();
   }
-  const size_t all = requests.size();
-  if (all <= kShortRecording) return;
-  const std::vector<bool> is_kept = kept_requests(requests);
+  const std::vector<bool> is_kept = kept_requests(requests, name, left_out);
   std::vector<Request> kept;
-  for (size_t i = 0; i < all; ++i) {
+  for (size_t i = 0; i < requests.size(); ++i) {
     if (is_kept[i]) kept.push_back(std::move(requests[i]));
   }
   requests = std::move(kept);
-  if (requests.size() == all) return;
-  left_out.push_back(
-      fmt::format("{} of the {} requests of {} {} left out, as repetitions of others",
-                  all - requests.size(), all, name, all - requests.size() == 1 ? "is" : "are"));
+}
+
+std::vector<bool> kept_requests(const std::vector<Request>& requests, std::string_view name,
+                                std::vector<std::string>& left_out) {
+  std::vector<bool> is_kept = requests.size() <= kShortRecording
+                                  ? std::vector(requests.size(), true)
+                                  : needed_requests(requests);
+  if (const auto dropped = std::ranges::count(is_kept, false); dropped > 0) {
+    left_out.push_back(
+        fmt::format("{} of the {} requests of {} {} left out, as repetitions of others", dropped,
+                    requests.size(), name, dropped == 1 ? "is" : "are"));
+  }
+  return is_kept;
 }
 
 }  // namespace seedbed::examples::files

@@ -25,5 +25,11 @@ bool is_stream_or_preflight(const Request& request);
 // called `name`.
 void reduce_recording(std::vector<Request>& requests, std::string_view name,
                       std::vector<std::string>& left_out);
+// Only says which of them stay.
+std::vector<bool> kept_requests(const std::vector<Request>& requests, std::string_view name,
+                                std::vector<std::string>& left_out);
+
+// "products", "product_id" and "productIds" have one stem, and "id" has an empty one.
+std::string stem_of_name(std::string_view name);
 
 }  // namespace seedbed::examples::files

@@ -3,10 +3,11 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <fstream>
 
 #include "sim/core/check.h"
-#include "sim/history/formats/encoding.h"
+#include "sim/core/guard.h"
+#include "sim/os/process/host/file_bytes.h"
+#include "sim/programs/compose/text_file.h"
 #include "sim/programs/requests/files/texts.h"
 
 namespace seedbed::examples::files {
@@ -17,25 +18,37 @@ constexpr size_t kMaxSpentBytes = size_t{16} << 20;
 // It is higher than kMaxRequests, because those to other hosts are left out later.
 constexpr size_t kMaxWrittenRequests = 2000;
 
-std::string path_for_messages(const std::filesystem::path& path) {
-  return path.lexically_normal().lexically_proximate(std::filesystem::current_path()).string();
-}
-
 }  // namespace
 
 RequestFile::RequestFile(const std::filesystem::path& folder, std::string name,
                          SharedReading& reading)
-    : shared(reading), folder_(folder), name_(std::move(name)), path_(absolute(folder / name_)) {}
+    : shared(reading),
+      folder_(absolute(folder / ".")),
+      name_(std::move(name)),
+      path_(absolute(folder / name_)) {}
 
 void RequestFile::refuse(size_t line, std::string_view what) const {
-  throw ConfigError(fmt::format("{}{}: {}", path_for_messages(path_),
+  const ChildDoor door;  // a file that has a runner is read within a run
+  throw ConfigError(fmt::format("{}{}: {}", compose_file::shown_path(path_),
                                 line == 0 ? "" : fmt::format(":{}", line), what));
 }
 
 void RequestFile::leave_out(size_t line, std::string_view why) {
   if (shared.left_out.size() >= kMaxRequests) refuse(line, "too many requests cannot be sent");
-  shared.left_out.push_back(fmt::format("the request of {}:{} is left out: {}", name_, line, why));
-  shared.unsent.push_back(unsent_request(fmt::format("{}:{}", name_, line), why));
+  const std::string place = place_of(line);
+  shared.left_out.push_back(
+      fmt::format("{} request of {} is left out: {}", line == 0 ? "a" : "the", place, why));
+  shared.unsent.push_back(unsent_request(place, why));
+}
+
+void RequestFile::warn(size_t line, std::string_view what) {
+  const std::string sentence = fmt::format("{}: {}", place_of(line), what);
+  if (shared.left_out.size() < kMaxRequests && std::ranges::count(shared.left_out, sentence) == 0)
+    shared.left_out.push_back(sentence);
+}
+
+std::string RequestFile::place_of(size_t line) const {
+  return line == 0 ? name_ : fmt::format("{}{}{}", name_, is_recording ? '#' : ':', line);
 }
 
 Unsent unsent_request(const std::string& place, std::string_view why) {
@@ -69,6 +82,11 @@ std::optional<std::string> RequestFile::read_beside(std::string_view relative_pa
   return bytes;
 }
 
+std::string RequestFile::text_beside(std::string_view relative_path, size_t line) {
+  return plain_text(read_beside(relative_path, line).value_or(""),
+                    compose_file::shown_path(path_.parent_path() / relative_path));
+}
+
 void RequestFile::add(WrittenRequest request) {
   if (!is_recording && requests.size() >= kMaxWrittenRequests) {
     refuse(request.line, fmt::format("the file has more than {} requests, and a scenario takes {}",
@@ -99,20 +117,12 @@ std::string bytes_of_file(const std::filesystem::path& path, size_t max_bytes) {
   const uintmax_t size = file_size(path, error);
   if (size > max_bytes) {
     throw ConfigError(fmt::format(
-        "{} cannot be read: {}", path_for_messages(path),
+        "{} cannot be read: {}", compose_file::shown_path(path),
         error ? error.message() : fmt::format("it is larger than {} MiB", max_bytes >> 20)));
   }
-  std::string bytes(size, '\0');
-  if (!std::ifstream(path, std::ios::binary).read(bytes.data(), std::ssize(bytes)))
-    throw ConfigError(fmt::format("{} cannot be read", path_for_messages(path)));
-  return bytes;
-}
-
-std::string clean_text(std::string_view bytes) {
-  const PlainInput plain({.files = {{.bytes = bytes}}});
-  std::string text(plain.input().files[0].bytes);
-  std::erase(text, '\r');
-  return text;
+  std::optional<std::string> bytes = file_bytes(path);
+  if (!bytes) throw ConfigError(fmt::format("{} cannot be read", compose_file::shown_path(path)));
+  return std::move(*bytes);
 }
 
 }  // namespace seedbed::examples::files

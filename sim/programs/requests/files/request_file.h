@@ -12,6 +12,7 @@
 #include <string_view>
 #include <vector>
 
+#include "sim/history/formats/plain_text.h"
 #include "sim/os/process/variables.h"
 #include "sim/programs/plan/examples.pb.h"
 
@@ -19,9 +20,10 @@ namespace seedbed::examples::files {
 
 // A request whose service is not known yet.
 struct WrittenRequest {
-  size_t line = 0;  // or the number of a recording's entry
-  std::string url;  // it may lack its scheme and its host, and is not encoded yet
-  Request request;  // with its method, headers, body, captures and recorded reply
+  size_t line = 0;            // or the number of a recording's entry
+  std::string url;            // it may lack its scheme and its host, and is not encoded yet
+  Request request;            // with its method, headers, body, captures and recorded reply
+  std::string obstacle = {};  // why it cannot be sent, which is a gap if it is meant for a service
 };
 
 // What the files of one scenario share.
@@ -44,18 +46,26 @@ class RequestFile {
   // Notes that the request of `line` cannot be sent, which is a gap.
   void leave_out(size_t line, std::string_view why);
 
+  // A warning about `line`, which is no gap.
+  void warn(size_t line, std::string_view what);
+
   // Counts the work of variables and included files, and throws once it exceeds the limit.
   void spend(size_t bytes, size_t line);
   // The bytes of a file that is named relative to this one, or else to the scenario. Nothing if
   // there is none.
   std::optional<std::string> read_beside(std::string_view relative_path, size_t line);
+  // The same for a text. Empty if there is no such file.
+  std::string text_beside(std::string_view relative_path, size_t line);
 
   // Throws if a hand-written file has too many.
   void add(WrittenRequest request);
   // Lets the reply to `requests[index]` set a new variable, and returns its {{name}}.
   std::string capture(size_t index, std::string_view wanted_name, const std::string& selection);
 
+  // "a.http:12", "a.har#12", or only the name for line 0.
+  std::string place_of(size_t line) const;
   const std::string& name() const { return name_; }
+  const std::filesystem::path& folder() const { return folder_; }
   const std::filesystem::path& path() const { return path_; }
 
   SharedReading& shared;
@@ -77,7 +87,5 @@ inline constexpr size_t kMaxRequests = 200;
 
 // The bytes of a regular file of at most `max_bytes`. Throws ConfigError.
 std::string bytes_of_file(const std::filesystem::path& path, size_t max_bytes);
-// As UTF-8 with LF, however the text was saved.
-std::string clean_text(std::string_view bytes);
 
 }  // namespace seedbed::examples::files

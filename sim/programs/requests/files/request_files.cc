@@ -9,52 +9,20 @@
 #include "sim/core/check.h"
 #include "sim/core/join.h"
 #include "sim/core/strings.h"
+#include "sim/os/process/command.h"
+#include "sim/os/secrets/secrets.h"
 #include "sim/programs/requests/example_scenario.h"
 #include "sim/programs/requests/files/credentials.h"
-#include "sim/programs/requests/files/curl_file.h"
 #include "sim/programs/requests/files/destinations.h"
-#include "sim/programs/requests/files/har_file.h"
-#include "sim/programs/requests/files/headers.h"
-#include "sim/programs/requests/files/http_file.h"
-#include "sim/programs/requests/files/placeholders.h"
 #include "sim/programs/requests/files/reduction.h"
+#include "sim/programs/requests/files/runner_session.h"
 #include "sim/programs/requests/files/texts.h"
+#include "sim/programs/requests/search/trial_runner.h"
+#include "sim/run/draw.h"
 
 namespace seedbed::examples {
 namespace files {
 namespace {
-
-constexpr size_t kMaxRecordingBytes = size_t{128} << 20;
-constexpr size_t kMaxWrittenBytes = size_t{4} << 20;
-
-void read_any_format(RequestFile& file, const std::string& place) {
-  std::string text;
-  try {
-    text = clean_text(bytes_of_file(file.path(), kMaxRecordingBytes));
-  } catch (const ConfigError& error) {
-    throw ConfigError(fmt::format("{}: {}", place, error.what()));
-  }
-  const std::string_view content = without_blanks(text);
-  if (content.starts_with('{') && variable_length(content) == 0 && !content.starts_with("{{ "))
-    return read_har_file(text, file);
-  if (text.size() > kMaxWrittenBytes) file.refuse(0, "it is larger than 4 MiB, and no HAR file");
-  if (contains(text, '\0')) file.refuse(0, "it is no text; unpack it if it is compressed");
-  const std::string suffix = ascii_lower(file.path().extension().native());
-  const bool is_of_editor = is_among(suffix, ".http .rest");
-  const bool is_markdown = text.starts_with("```") || contains(text, "\n```");
-  const bool has_editor_syntax =
-      !is_markdown && !text.starts_with("#!") &&
-      (has_http_file_line(text) || (is_of_editor && contains(text, "{{")));
-  if (!has_editor_syntax && (contains(text, "curl ") || contains(text, "curl.exe "))) {
-    read_curl_file(text, file);
-  } else if (!is_markdown) {
-    read_http_file(text, file);
-  }
-  if (is_markdown && file.requests.empty()) read_http_file(http_blocks_of_markdown(text), file);
-  if (file.requests.empty() && file.shared.left_out.empty())
-    file.refuse(0, "it has no request; expected a .http file, curl commands or a HAR file");
-  for (WrittenRequest& written : file.requests) turn_placeholders_into_variables(written);
-}
 
 // A URL that is all a part of an earlier reply, such as its Location, leads to the same service.
 std::string url_with_host(const std::string& url,
@@ -80,8 +48,7 @@ std::string sentence_on_host(const RequestFile& file, const std::string& host,
 }
 
 // A page may ask dozens of other hosts, which then share a sentence.
-void note_outside_hosts(RequestFile& file,
-                        const std::map<std::string, std::vector<std::string>>& places_by_host) {
+void note_outside_hosts(RequestFile& file, const OutsidePlaces& places_by_host) {
   constexpr size_t kMaxSentences = 5;
   constexpr size_t kMaxNamedHosts = 100;
   std::vector<std::string> hosts;
@@ -102,12 +69,16 @@ void note_outside_hosts(RequestFile& file,
 
 std::vector<Request> requests_to_services(RequestFile& file, const Destinations& destinations) {
   std::vector<Request> requests;
-  std::map<std::string, std::vector<std::string>> outside;  // places, by host
-  std::map<std::string, std::string> origins;               // by captured variable
-  for (auto& [line, url, request] : file.requests) {
-    request.set_place(fmt::format("{}{}{}", file.name(), file.is_recording ? '#' : ':', line));
+  OutsidePlaces outside;
+  std::map<std::string, std::string> origins;  // by captured variable
+  for (auto& [line, url, request, obstacle] : file.requests) {
+    request.set_place(file.place_of(line));
     if (const auto host = destinations.address(url_with_host(url, origins), request)) {
       outside[*host].push_back(request.place());
+      continue;
+    }
+    if (!obstacle.empty()) {
+      file.leave_out(line, obstacle);
       continue;
     }
     for (const Capture& capture : request.capture()) {
@@ -141,35 +112,129 @@ void remove_unused_captures(std::vector<Request>& requests) {
   }
 }
 
+void require_few_requests(size_t count, const RequestFile& file) {
+  if (count <= kMaxRequests) return;
+  file.refuse(0, fmt::format("with it there are {} {}requests, and a scenario takes {}. Keep "
+                             "those of one feature, and give the others a scenario of their own",
+                             count, file.is_recording ? "different " : "", kMaxRequests));
+}
+
+struct NamedFile {
+  RequestFile file;
+  const FileRunner* runner = nullptr;
+  std::string text = {};               // only with a runner
+  std::vector<Request> requests = {};  // only without one
+};
+
+std::vector<NamedFile> read_all_files(const Scenario& scenario, const RequestSources& sources,
+                                      SharedReading& shared) {
+  const Destinations destinations(scenario, sources.ports);
+  std::vector<NamedFile> all;
+  size_t count = 0;
+  for (const std::string& name : examples_of(scenario)->file()) {
+    add_public_text(name);  // also if a variable has given it
+    auto& [file, runner, text, requests] =
+        all.emplace_back(NamedFile{{sources.folder, name, shared}});
+    text = text_of_request_file(file, sources.place);
+    runner = runner_of(file.path(), text);
+    if (runner != nullptr) continue;
+    read_built_in_format(std::exchange(text, ""), file);
+    requests = requests_to_services(file, destinations);
+    if (file.is_recording) reduce_recording(requests, name, shared.left_out);
+    require_few_requests(count += requests.size(), file);
+  }
+  return all;
+}
+
+void add_notes(const SharedReading& shared, Examples& examples) {
+  for (const std::string& sentence : shared.left_out) examples.add_left_out(sentence);
+  examples.mutable_unsent()->Add(shared.unsent.begin(), shared.unsent.end());
+}
+
 }  // namespace
 }  // namespace files
 
-void read_request_files(Scenario& scenario, const RequestSources& sources) {
-  Examples& examples = mutable_examples_of(scenario);
-  if (examples.file().empty()) return;
+bool needs_recording(const Scenario& scenario, const RequestSources& sources) {
+  files::SharedReading shared;
+  bool has_runner = false;
+  for (const std::string& name : examples_of(scenario)->file()) {
+    add_public_text(name);
+    const files::RequestFile file(sources.folder, name, shared);
+    const auto* const runner =
+        files::runner_of(file.path(), text_of_request_file(file, sources.place));
+    if (runner == nullptr) continue;
+    has_runner = true;
+    if (complaint_about({.line = runner->program}).empty()) continue;
+    file.refuse(0, fmt::format("it is {}, which `{}` runs. Install that with `{}`", runner->format,
+                               runner->program, runner->installation));
+  }
+  return has_runner;
+}
+
+TrialResult record_request_files(const Scenario& scenario, const RequestSources& sources,
+                                 const Scenario& completed) {
+  files::SharedReading read{.made_up_secrets = sources.made_up_secrets};
+  const std::vector<files::NamedFile> all = files::read_all_files(scenario, sources, read);
   const files::Destinations destinations(scenario, sources.ports);
-  files::SharedReading shared{.made_up_secrets = sources.made_up_secrets};
-  std::vector<Request> requests;
-  for (const std::string& name : examples.file()) {
-    files::RequestFile file(sources.folder, name, shared);
-    files::read_any_format(file, sources.place);
-    std::vector<Request> own = files::requests_to_services(file, destinations);
-    if (file.is_recording) files::reduce_recording(own, name, shared.left_out);
-    std::ranges::move(own, std::back_inserter(requests));
-    if (requests.size() > files::kMaxRequests) {
-      file.refuse(
-          0,
-          fmt::format("with it there are {} {}requests, and a scenario takes {}. Keep "
-                      "those of one feature, and give the others a scenario of their own",
-                      requests.size(), file.is_recording ? "different " : "", files::kMaxRequests));
+  // Nothing outside of a run may keep memory that the run has allocated.
+  const auto send_all = [&](ExampleChannel& channel, TrialResult& result) {
+    Examples& recording = *result.mutable_recording();
+    files::SharedReading shared{.made_up_secrets = sources.made_up_secrets};
+    files::RunnerSession session(channel, destinations, recording);
+    try {
+      for (const auto& [named, runner, text, requests] : all) {
+        for (const Request& request : requests) session.send(request, shared);
+        if (runner == nullptr) continue;
+        files::RequestFile file(named.folder(), named.name(), shared);
+        files::note_outside_hosts(file, session.run(file, *runner, text));
+      }
+    } catch (const ConfigError& error) {
+      return result.set_refusal(error.what());
     }
+    session.finish();
+    files::add_notes(shared, recording);
+    result.set_has_recorded_all(true);
+  };
+  StackPool stacks;
+  TrialResult result =
+      TrialRunner(resolve(example_scenario_of(completed), 1), 1, stacks).record(send_all);
+  Examples& recording = *result.mutable_recording();
+  if (!result.has_recorded_all()) {
+    files::SharedReading shared;
+    files::RequestFile(sources.folder, all.back().file.name(), shared)
+        .leave_out(0, "the run that records the requests has ended early: " + result.reason());
+    files::add_notes(shared, recording);
+    for (Request& request : *recording.mutable_request()) {
+      if (request.place().empty()) request.set_place(all.back().file.name());
+    }
+  }
+  return result;
+}
+
+bool read_request_files(Scenario& scenario, const RequestSources& sources,
+                        const Examples* recording) {
+  Examples& examples = mutable_examples_of(scenario);
+  if (examples.file().empty()) return true;
+  files::SharedReading shared{.made_up_secrets = sources.made_up_secrets};
+  std::vector<files::NamedFile> all = files::read_all_files(scenario, sources, shared);
+  std::vector<Request> requests;
+  for (files::NamedFile& one : all) {
+    std::ranges::move(one.requests, std::back_inserter(requests));
+    if (one.runner != nullptr && recording == nullptr)
+      one.file.leave_out(0, "the file was not run");
+  }
+  if (recording != nullptr) {
+    requests.assign(recording->request().begin(), recording->request().end());
+    files::require_few_requests(requests.size(), all.back().file);
+    examples.mutable_left_out()->MergeFrom(recording->left_out());
+    examples.mutable_unsent()->MergeFrom(recording->unsent());
   }
   files::remove_unused_captures(requests);
   files::protect_credentials(requests, shared, sources.place);
   examples.clear_file();
   for (Request& request : requests) *examples.add_request() = std::move(request);
-  for (std::string& sentence : shared.left_out) examples.add_left_out(std::move(sentence));
-  examples.mutable_unsent()->Add(shared.unsent.begin(), shared.unsent.end());
+  files::add_notes(shared, examples);
+  return recording != nullptr || std::ranges::none_of(all, &files::NamedFile::runner);
 }
 
 }  // namespace seedbed::examples

@@ -1,5 +1,7 @@
 #include "sim/programs/requests/files/response_handler.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <map>
 #include <optional>
@@ -40,8 +42,8 @@ std::optional<std::string_view> string_literal_in(std::string_view text) {
 
 class Script {
  public:
-  Script(bool has_reply, HttpVariables& variables, RequestFile& file)
-      : has_reply_(has_reply), variables_(variables), file_(file) {}
+  Script(size_t line, bool has_reply, HttpVariables& variables, RequestFile& file)
+      : line_(line), has_reply_(has_reply), variables_(variables), file_(file) {}
 
   void read(std::string_view text) {
     while (!text.empty()) {
@@ -55,7 +57,8 @@ class Script {
                                     std::ranges::find_if_not(text, is_name_character));
         length = word.size();
         if (is_among(word, "const let var")) declare(text.substr(length));
-        if (is_among(word, "client.global.set request.variables.set")) assign(text.substr(length));
+        if (is_among(word, "client.global.set request.variables.set client.global.headers.set"))
+          assign(text.substr(length), contains(word, "headers"));
       }
       text.remove_prefix(length);
     }
@@ -69,22 +72,45 @@ class Script {
         without_locals(after(statement, "=")).substr(0, kMaxExpressionBytes);
   }
 
-  void assign(std::string_view rest) {
+  void assign(std::string_view rest, bool is_header) {
     file_.spend(kMaxExpressionBytes, 0);
     const std::string_view arguments =
         expression_at(after(rest.substr(0, kMaxExpressionBytes), "("), "");
     const auto quoted_name = string_literal_in(without_blanks(before(arguments, ",")));
     if (!quoted_name) return;
     const std::string name(*quoted_name);
-    std::string value;
-    for (std::string_view sum = after(arguments, ","); !sum.empty();) {
-      const std::string_view term = expression_at(sum, "+");
-      sum.remove_prefix(std::min(term.size() + 1, sum.size()));
-      const std::optional<std::string> part = value_of_term(without_locals(term), name);
-      if (!part) return variables_.set(name, variable(name));
-      value += *part;
+    const std::optional<std::string> value = value_of_sum(after(arguments, ","), name);
+    if (is_header) {
+      remove_headers(variables_.global_headers, ascii_lower(name));
+      if (value && is_token(name)) return add_header(variables_.global_headers, name, *value);
+      return file_.warn(line_, fmt::format("Seedbed runs no JavaScript, so {} is not sent", name));
     }
-    variables_.set(name, value);
+    value ? variables_.set(name, *value) : variables_.set_unknown(name, line_);
+  }
+
+  // JavaScript adds numbers until it meets a text. A part of a reply may be either.
+  std::optional<std::string> value_of_sum(std::string_view sum, const std::string& name) {
+    std::string text;
+    double number = 0;
+    bool has_only_numbers = true;
+    bool has_text = false;
+    for (bool is_first = true; !sum.empty(); is_first = false) {
+      const std::string_view written = expression_at(sum, "+");
+      sum.remove_prefix(std::min(written.size() + 1, sum.size()));
+      const std::string term = without_locals(written);
+      const Json parsed = Json::parse(term, nullptr, /*allow_exceptions=*/false);
+      has_only_numbers &= parsed.is_number();
+      if (has_only_numbers) {
+        text = fmt::format("{}", number += parsed.get<double>());
+        continue;
+      }
+      has_text |= string_literal_in(term).has_value();
+      const auto part =
+          parsed.is_number() || parsed.is_boolean() ? term : value_of_term(term, name);
+      if (!part || (!is_first && !has_text)) return std::nullopt;
+      text += *part;
+    }
+    return text;
   }
 
   // Also removes the conversions that change nothing here.
@@ -103,7 +129,6 @@ class Script {
 
   std::optional<std::string> value_of_term(std::string_view term, const std::string& name) {
     if (const auto literal = string_literal_in(term)) return std::string(*literal);
-    if (is_number(term)) return std::string(term);
     const std::optional<std::string> selection = has_reply_ ? selection_of(term) : std::nullopt;
     if (!selection) return std::nullopt;
     return file_.capture(file_.requests.size() - 1, name, *selection);
@@ -122,6 +147,7 @@ class Script {
     return std::nullopt;
   }
 
+  size_t line_;
   bool has_reply_;
   HttpVariables& variables_;
   RequestFile& file_;
@@ -130,9 +156,9 @@ class Script {
 
 }  // namespace
 
-void apply_script(std::string_view script, bool has_reply, HttpVariables& variables,
+void apply_script(std::string_view script, size_t line, bool has_reply, HttpVariables& variables,
                   RequestFile& file) {
-  Script(has_reply, variables, file).read(script);
+  Script(line, has_reply, variables, file).read(script);
 }
 
 }  // namespace seedbed::examples::files

@@ -13,7 +13,7 @@ namespace seedbed::examples::files {
 
 // If `has_reply`, the script handles the reply to the request that `file` has added last. A
 // variable whose value is not understood becomes undefined.
-void apply_script(std::string_view script, bool has_reply, HttpVariables& variables,
+void apply_script(std::string_view script, size_t line, bool has_reply, HttpVariables& variables,
                   RequestFile& file);
 
 }  // namespace seedbed::examples::files

@@ -44,8 +44,4 @@ std::string encoded_target(std::string_view target);
 // Percent-encodes a name or a value of a form, and keeps variables.
 std::string encoded_component(std::string_view text);
 
-std::string to_base64(std::string_view bytes);
-// Skips all characters that are not of the alphabet.
-std::string from_base64(std::string_view text);
-
 }  // namespace seedbed::examples::files

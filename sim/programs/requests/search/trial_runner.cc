@@ -4,7 +4,6 @@
 #include <optional>
 #include <stdexcept>
 
-#include "sim/programs/requests/trial_feed.h"
 #include "sim/run/attempts.h"
 #include "sim/run/simulation.h"
 
@@ -30,7 +29,8 @@ std::vector<std::string> stages_of(const Trial& trial) {
 // A run whose client takes its trial from the search.
 class TrialRunner::FedRun {
  public:
-  explicit FedRun(TrialRunner& runner) : runner_(runner) {}
+  explicit FedRun(TrialRunner& runner, const FileRecorder* recorder = nullptr)
+      : runner_(runner), recorder_(recorder) {}
 
   // Runs until the client is ready.
   void start() {
@@ -62,6 +62,7 @@ class TrialRunner::FedRun {
                         false);
     attempts_.attach(*simulation_);
     feed_ = simulation_->setup().views->get<TrialFeed>();
+    feed_->recorder = recorder_;
     simulation_->start();
     time_ = kStart;
     is_running_ = true;
@@ -97,6 +98,7 @@ class TrialRunner::FedRun {
   }
 
   TrialRunner& runner_;
+  const FileRecorder* recorder_;
   std::vector<EventSink*> no_watchers_;
   Attempts attempts_;
   std::optional<Simulation> simulation_;
@@ -114,6 +116,10 @@ TrialResult TrialRunner::run(const Trial& trial) {
   TrialOrder order;
   *order.mutable_trial() = trial;
   return run(order);
+}
+
+TrialResult TrialRunner::record(const FileRecorder& recorder) {
+  return FedRun(*this, &recorder).run_from_start({});
 }
 
 TrialResult TrialRunner::run(const TrialOrder& order) {

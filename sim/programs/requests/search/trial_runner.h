@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "sim/core/stack_pool.h"
-#include "sim/programs/requests/trial_result.pb.h"
+#include "sim/programs/requests/trial_feed.h"
 #include "sim/run/branch/program_control.h"
 #include "sim/run/scenario.h"
 
@@ -28,6 +28,8 @@ class TrialRunner {
 
   TrialResult send_each_once() { return run(TrialOrder()); }
   TrialResult run(const Trial& trial);
+  // Makes a run of its own, whose client does what `recorder` says.
+  TrialResult record(const FileRecorder& recorder);
   // Takes a snapshot after that stage (trial_feed.h), because several trials will share it.
   void keep(const Trial& trial, int stage);
 
