@@ -218,10 +218,10 @@ ServiceTraffic::Fate ServiceTraffic::admit_reply(Env& sender, Link& link, uint64
   const std::string cause = !message.request ? role_name(link.opener)
                             : is_ambiguous   ? "A or B"
                                              : examples::letter_of(*message.request);
-  // A service that answers requests may poll too, and that is taken for a part of the request.
-  link.has_done_more_than_poll |=
-      !examples::is_idle(exchange_on(link, message.text, text), unreported_);
-  if (!is_push && link.has_done_more_than_poll &&
+  // A service that answers requests may poll too. Only the end of a transaction must not be hidden.
+  const bool looks_idle = examples::is_idle(exchange_on(link, message.text, text), unreported_);
+  if (!looks_idle) link.busy_until = scheduler_.now() + kSilence;
+  if (!is_push && scheduler_.now() < link.busy_until &&
       (!requests_.empty() || scheduler_.now() < last_answer_ + kMaxWaitForSilence))
     tell_step(sender, fmt::format("{}: {}  => {}", cause, message.text, text));
   if (message.request == 0 && note_point(link, connection, message.text))

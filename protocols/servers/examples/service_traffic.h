@@ -94,7 +94,7 @@ class ServiceTraffic final : public programs::SegmentGate {
     Time last_reply{};
     uint64_t answered_executions = 0;  // see Decoder::executions()
     bool is_broken = false;
-    bool has_done_more_than_poll = false;  // since the tested requests began
+    Time busy_until{};  // a little after its last message that is no idle poll
   };
   struct OpenRequest {
     NodeId server{};
