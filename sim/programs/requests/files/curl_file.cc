@@ -143,8 +143,10 @@ class CurlReader {
         while (take(">") || take("&") || take(" ")) {
         }
         read_word();
+      } else if (rest_[0] == '<' && placeholder_length() == 0) {
+        obstacle_ = "a redirected input";
+        break;
       } else {
-        if (rest_[0] == '<' && placeholder_length() == 0) obstacle_ = "a redirected input";
         const bool may_be_split = rest_[0] == '$';
         words.push_back(read_word());
         if (may_be_split && words.back().starts_with('-')) obstacle_ = "options in a variable";
