@@ -21,7 +21,7 @@ class Bugs(ShopTest):
     def test_a_redirect_is_followed_as_the_client_would(self):
         self.compose("POST /moved", "GET /stock")
         self.assertIn("two requests POST /moved overlapped", self.hunt(FOUND))
-        self.compose("curl -L -d '' /moved", "curl /stock", file="a.sh")
+        self.compose("curl -L -d '' /moved", "curl /stock", file="a.txt")
         self.assertIn("two requests POST /moved overlapped", self.hunt(FOUND))
 
     def test_a_redirect_that_the_client_would_not_follow_is_a_refusal(self):
