@@ -183,7 +183,13 @@ std::string name_of_folder(const fs::path& folder) {
       .filename();
 }
 
-std::string read_text(const fs::path& path) { return plain_text(read_file(path), path.native()); }
+// A student's answers count also if an editor has saved an accent in another encoding.
+std::string read_text(const fs::path& path) {
+  std::string text = plain_text(read_file(path));
+  if (text.find('\0') != std::string::npos)
+    throw ConfigError(path.string() + ": is no text, or UTF-16 without a mark: save it as UTF-8");
+  return text;
+}
 
 void read_message(const fs::path& path, google::protobuf::Message* message) {
   FirstError error(path.native());

@@ -7,7 +7,6 @@
 #include <utility>
 
 #include "sim/core/strings.h"
-#include "sim/history/formats/plain_text.h"
 #include "sim/history/printable.h"
 #include "tools/cli/common/selection.h"
 #include "tools/cli/learn/marking.h"
@@ -78,7 +77,7 @@ std::map<std::string, std::string> read_answers(const std::filesystem::path& fil
   if (text.starts_with("{\\rtf") || text.starts_with("PK\3\4"))
     throw ConfigError(file.string() + ": is a word processor's document: save it as plain text");
   std::map<std::string, std::string> answers;
-  for (const std::string& line : split(plain_text(text, file.native()), '\n')) {
+  for (const std::string& line : split(read_text(file), '\n')) {
     const std::string plain = without_typography(line);
     const size_t colon = plain.find_first_of(":=#");
     if (colon == std::string::npos || plain[colon] == '#') continue;
