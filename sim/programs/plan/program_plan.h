@@ -100,7 +100,7 @@ struct ContainerPlan {
   bool has_ports = false;
 };
 
-// What a program stands in for if its service has `build` and no `image`. Reproducers hold it.
+// The value of `stands_in_for` for a service without an `image`. Reproducers store this text.
 inline constexpr const char* kImageOfBuild = "its build";
 
 struct RolePlan {
